@@ -27,7 +27,13 @@ const imports = [
   ["cli/conformance/a.ts", 'import { a } from "../../provider/driver/settings";', true],
 ] as const;
 
+/** A function with a complexity of 21. */
+const tangled = `export const a = (b: boolean[]) => b[0]${" && b[1]".repeat(20)};`;
+
 const faults = [
+  ["provider/keys/tangled.ts", tangled, "eslint(complexity)"],
+  ["provider/resources/bucket-access/tangled.ts", tangled, "eslint(complexity)"],
+  ["provider/resources/kubernetes/app-secret.ts", tangled, "eslint(complexity)"],
   ["provider/util/typed.ts", 'export const a: number = "1";', "typescript(TS2322)"],
   ["tools/indexed.ts", "export const a: number = [1].slice()[0];", "typescript(TS2322)"],
   ["test/floating.ts", "Promise.resolve();", "typescript(no-floating-promises)"],

@@ -22,7 +22,7 @@ import { accountOf, requireReplaceable } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
 
-/** An access holds no data, so every replacement is allowed. */
+/** Plans a replacement, a rotation or an update in place. An access holds no data, so no replacement is rejected. */
 export async function diff(
   ctx: RunContext,
   olds: AccessOutputs,
@@ -31,7 +31,6 @@ export async function diff(
 ): Promise<pulumi.dynamic.DiffResult> {
   maskGranted(ctx, olds);
   const record = ctx.accesses.at(history);
-  const isDeclared = reason === "program";
   const replaces = replacingInputs(olds, news);
   if (
     replaces.length === 0 &&
@@ -41,32 +40,50 @@ export async function diff(
     replaces.push("bucketName");
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) {
-    // The keys of a released bucket keep working, so the access is replaced later, after its own check.
+    // Before Pulumi deletes a bucket's resource to replace it, it asks whether to delete the access along with it. If the
+    // bucket is only released, it stays in the store, and so its keys keep working. The answer is then no, and the
+    // access is replaced later in the update, with the new key granted first.
     const isReleased =
       ctx.records.bucketByName(olds.driver, olds.bucketName).replacement?.isReleased === true;
-    if (!isDeclared && olds.objects === undefined && isReleased) return { changes: true, replaces: [] };
-    if (isDeclared) warnOfNewFirstBucket(ctx, olds, news);
+    if (reason !== "program" && olds.objects === undefined && isReleased)
+      return { changes: true, replaces: [] };
+    if (reason === "program") warnOfNewFirstBucket(ctx, olds, news);
     return planReplacement(ctx, record, olds, news, replaces);
   }
-  // The Secret still belongs to the lost object when a new account is granted in this run.
+  // The access's Kubernetes object was lost and is created again. Its Secret still names the lost object as its owner,
+  // so a grant in this run would reject that Secret as foreign unless the old UID is recorded.
   if (isRecreated(olds.objects?.access, news.objects?.access))
     ctx.accesses.replaceObject(olds.objects?.access.uid, record);
   if (rotates(olds, news)) {
-    // The old account is revoked last, after all dependents have been updated.
+    // Pulumi grants the new account first, and revokes the old one after all dependents have been updated.
     const rotated = { firstName: firstNameOf(olds), granted: olds.granted, store: storeOf(olds) };
     record.expect({ replaced: { ...replacedAccount(ctx, olds), ...rotated } });
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
+  return planUpdate(ctx, record, olds, news, reason);
+}
+
+/** For an access that keeps its account. */
+function planUpdate(
+  ctx: RunContext,
+  record: AccessRecord,
+  olds: AccessOutputs,
+  news: AccessInputs,
+  reason: DiffStep["reason"],
+): pulumi.dynamic.DiffResult {
+  const isDeclared = reason === "program";
   if (isDeclared) {
+    // An unchanged access gets no further call, so record here that no delete of this run may revoke its account.
     ctx.accounts.keep(ownedAccount(olds, olds.accountId), identifyAccess(olds).id);
     ctx.objectUsage.use(olds.objects);
     if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
     record.use(accountOf(ctx, olds));
   }
-  // The engine diffs with unknown values before it replaces a bucket. The new bucket may get the same ID, but on
-  // some stores the permissions are deleted with the old one.
+  // An additional bucket is being replaced: either this run has created it, or Pulumi passes it as unknown before it does.
+  // The new bucket may get the same ID, so the list would look unchanged. But some stores delete the key's permissions
+  // with the old bucket, so the update has to send the list again.
   const isAnyCreated =
-    olds.additionalBuckets?.some(({ bucketName }) => isCreated(ctx, olds, bucketName)) === true;
+    olds.additionalBuckets?.some(({ bucketName }) => isCreatedAfterGrant(ctx, olds, bucketName)) === true;
   if (isAnyCreated || containsUnknown(news.additionalBuckets)) record.expect({ hasStaleBucketList: true });
   return {
     changes:
@@ -85,7 +102,11 @@ export function renewsCredentials(olds: AccessOutputs, news: AccessInputs): bool
   return needsRenewal(olds, news) || isCaFileRenewed(olds);
 }
 
-/** Grants the new account first wherever it can exist beside the old one. */
+/**
+ * Chooses the order of a replacement. With a generated name, the new account can exist beside the old one, so it is
+ * granted first and workloads keep running. With a fixed name or a Kubernetes object, the old account has to be revoked
+ * first.
+ */
 function planReplacement(
   ctx: RunContext,
   record: AccessRecord,
@@ -104,20 +125,30 @@ function planReplacement(
   return { changes: true, replaces, deleteBeforeReplace: true };
 }
 
-/** `--replace` creates a lost bucket again under its name. On some stores, the key has lost its rights with the bucket. */
+/**
+ * True if this run has created the access's bucket again under the same name, as `--replace` does for a lost bucket.
+ * The access's inputs are then unchanged, but some stores have deleted the key's rights with the old bucket, so it
+ * needs a new key.
+ */
 function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
   const isGenerated = ctx.accesses.of(olds).hasGeneratedName;
-  return isGenerated && retainedAccount(olds) === undefined && isCreated(ctx, olds, olds.bucketName);
+  return (
+    isGenerated && retainedAccount(olds) === undefined && isCreatedAfterGrant(ctx, olds, olds.bucketName)
+  );
 }
 
 /** True if this run has created the bucket after the account was granted. */
-function isCreated(ctx: RunContext, olds: AccessOutputs, bucketName: string): boolean {
+function isCreatedAfterGrant(ctx: RunContext, olds: AccessOutputs, bucketName: string): boolean {
   const entry = identifyAccess(olds).id;
   const isGrantedSince = ctx.accounts.wasCreatedBy(ownedAccount(olds, olds.accountId), entry);
   return !isGrantedSince && ctx.records.bucketByName(olds.driver, bucketName).createdBy !== undefined;
 }
 
-/** The list otherwise changes in place, but running Pods need a replaced bucket until they have moved to the new one. */
+/**
+ * True if one of the additional buckets is replaced. The list normally changes in place, but that would take the old
+ * bucket away from Pods that are still running. Replacing the access instead leaves them the old key until they have
+ * restarted.
+ */
 function losesReplacedBucket(
   ctx: RunContext,
   olds: AccessOutputs,
@@ -145,11 +176,7 @@ function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   // An unknown name means that the bucket is being replaced.
   if (isUnknown(news.bucketName) || news.bucketName !== olds.bucketName) replaces.push("bucketName");
   else if (!isUnknown(news.bucketId) && news.bucketId !== olds.bucketId) replaces.push("bucketId");
-  const [before, after] = isUnknown(news.rotation)
-    ? [olds.name, news.name]
-    : [firstNameOf(olds), firstNameOf(news)];
-  const unknownOwner = (isUnknown(after) || isUnknown(news.name)) && news.objects !== undefined;
-  if (unknownOwner || (!isUnknown(after) && after !== before)) replaces.push("name");
+  if (isOtherName(olds, news)) replaces.push("name");
   if (!isUnknown(news.authenticationType) && news.authenticationType !== olds.authenticationType) {
     replaces.push("authenticationType");
   }
@@ -165,7 +192,23 @@ function replacingInputs(olds: AccessOutputs, news: AccessInputs): string[] {
   return replaces;
 }
 
-/** Detects a replaced access request in models whose account names do not contain its UID. */
+/**
+ * True if the account gets another name for a reason other than a rotation. In a Kubernetes model, the name derives from
+ * the access's object, so an unknown name means that the object is being replaced.
+ */
+function isOtherName(olds: AccessOutputs, news: AccessInputs): boolean {
+  const [before, after] = isUnknown(news.rotation)
+    ? [olds.name, news.name]
+    : [firstNameOf(olds), firstNameOf(news)];
+  const isObjectReplaced = (isUnknown(after) || isUnknown(news.name)) && news.objects !== undefined;
+  return isObjectReplaced || (!isUnknown(after) && after !== before);
+}
+
+/**
+ * True if the access's request object is replaced, or bound to another claim. In most models that shows in the
+ * account's name, which contains the object's UID. This covers the models that name the account after a separate,
+ * cluster-scoped object.
+ */
 function isRequestReplaced({ objects: before }: AccessOutputs, { objects: after }: AccessInputs): boolean {
   if (before?.account === undefined || before.account === null || after === undefined) return false;
   const isBoundElsewhere = !containsUnknown(after.claim) && !sameValue(before.claim, after.claim);

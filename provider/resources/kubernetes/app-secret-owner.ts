@@ -1,4 +1,6 @@
-// The stack id of an app component's Secret derives from its Driver, so a stack has one for each of its Drivers.
+// Proves that a Secret belongs to this stack. Stacks in two backends can have the same name, so the Secret's
+// annotations have a stack ID besides the stack's name. That ID derives from the random seed of the component's Driver,
+// so a stack with several Drivers has several IDs.
 import { isAdopted } from "../../kubernetes/adoption";
 import type { DataObjectContent } from "../../kubernetes/data-object-format";
 import { formerSecretsAnnotation } from "../../kubernetes/names";
@@ -34,14 +36,19 @@ export function contentOf({ stack, kubernetes, resource, ...content }: AppSecret
   return { ...content, annotations };
 }
 
-/** True if the stack wrote the Secret, with any of its Drivers. @param resources The inputs, the state, or both. */
+/**
+ * True if this stack wrote the Secret. The component may have used another of the stack's Drivers then.
+ *
+ * @param resources The Secret's inputs, its stored outputs, or both.
+ */
 export async function isOwnSecret(
   ctx: RunContext,
   found: KubernetesObject,
   ...resources: readonly (SecretResource | undefined)[]
 ): Promise<boolean> {
   const known = resources.filter((resource) => resource !== undefined);
-  // An adopted Secret keeps its UID when it is released, so the UID in an older state does not prove ownership.
+  // A matching UID normally proves ownership. But a Secret that the component adopted and has since released keeps its
+  // UID, so an older state would still claim it. Its missing adoption record shows that it is no longer ours.
   if (!isAdopted(found) && known.some(({ adopted, uid }) => adopted === true && uid === found.metadata.uid))
     return false;
   if (known.some(({ stack, kubernetes, uid }) => belongsToStack(found, { owner: stack, kubernetes }, uid)))
@@ -49,7 +56,9 @@ export async function isOwnSecret(
   if (!known.some(({ stack }) => hasOwnerAnnotation(found, stack))) return false;
   const isWriter = (seed: string) => stackIdOfSeed(seed) === stackIdOf(found);
   if (ctx.drivers.seedsWith("settings").some(isWriter)) return true;
-  // The Driver is being removed, or no program runs. Its random seed also confirms that the state is the writer's.
+  // The Secret has this stack's name, but the ID of no Driver in the program. Its Driver may be one that this update
+  // removes, or no program is running, so look in the state. That may be another stack's state, but a matching random
+  // seed rules this out.
   const state = await ctx.state.readUnconfirmed();
   if (state === undefined) {
     const text =

@@ -1,4 +1,5 @@
-// The Secret of an AppBucket. It has no owning object, so annotations prove that it belongs to the stack.
+// The provider of an app component's Secret, such as that of an AppBucket or an AppDatabase. No Kubernetes object owns
+// this Secret, so annotations prove that it belongs to the stack.
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { isAdopted } from "../../kubernetes/adoption";
 import { hasNewIdentifier } from "../../kubernetes/cluster-move";
@@ -61,11 +62,14 @@ export interface AppSecretInputs
   resource: string;
   isDefaultName?: boolean;
   restartWorkloads?: boolean;
-  /** Once it is written, the Secret itself records the managed entries. */
+  /**
+   * Allows a write to a Secret that others own, or share. After that write, the Secret's own annotation lists the
+   * component's entries, so the Secret stays shared even if this input is removed.
+   */
   adoptSecret?: boolean;
   /** The Secrets that the component had before this one. `check` adds it when the Secret moves, and it causes no diff. */
   __formerSecrets?: string | undefined;
-  /** The cluster that the program confirms. */
+  /** The UID of the cluster that the user wants the Secret in. It overrides the cluster that the state has recorded. */
   clusterUid?: string | null;
 }
 
@@ -73,7 +77,10 @@ export interface AppSecretInputs
 export type AppSecretOutputs = AppSecretInputs &
   DataObjectRecord & {
     adopted?: boolean;
-    /** The last write was without `adoptSecret`. Release 0.5.0 did not record that. */
+    /**
+     * The last write was without `adoptSecret`, so the component owns the whole Secret. Release 0.5.0 did not record
+     * that.
+     */
     __exclusive?: boolean;
   };
 
@@ -93,11 +100,15 @@ const inputKeys = [
 ] as const;
 
 export function createProvider(ctx: RunContext) {
-  /** Connects, and describes the problem if this is not the expected cluster. */
+  /**
+   * Connects to the Secret's cluster. If that is not the cluster with the UID `expected`, also returns an error, which
+   * the caller throws or prints as a warning.
+   */
   async function connect(secret: AppSecretInputs, expected: string | null = null) {
     const target = secret.kubernetes ?? {};
     const client = await ctx.clusters.connect(target);
-    // A target with a UID comes from an installation, which confirms moves itself.
+    // With a class as the source, the target comes from the stack's CRD resource and already has a cluster UID. That
+    // resource checks the cluster and confirms a move itself, so the check is not repeated here.
     const isOther =
       typeof target.clusterUid !== "string" &&
       expected !== null &&
@@ -150,7 +161,9 @@ export function createProvider(ctx: RunContext) {
       await continueRestart(ctx, client, content, live, olds === undefined ? "create" : "update", access);
       return outputsOf({ ...written, ...recordOf(live), drift: [] });
     } catch (error) {
-      // An update that wrote nothing keeps the old state. A failed create may have left the Secret.
+      // If the write itself failed in an update, or the API server rejected a create, the state is still right and
+      // stays as it is. In the other cases the Secret exists or may exist. It is then stored with `drift`, so that the
+      // next update completes it and a `destroy` deletes it.
       if (live === undefined && (olds !== undefined || isRejection(error))) throw error;
       const drift = live === undefined ? ["not written completely"] : restartDrift(live);
       const outs = outputsOf({ ...written, ...recordOf(live), drift });
@@ -202,9 +215,10 @@ export function createProvider(ctx: RunContext) {
         hasNextChecksum(olds, news) ||
         hasOutdatedKeyTimes(ctx, olds) ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
-      // A refresh may not have known of `adoptSecret`.
+      // A refresh runs without the program, so it reports the keys of others as drift if the state has no
+      // `adoptSecret`. If the program now sets it, those keys are allowed and need no update.
       const drift = olds.drift?.filter((line) => news.adoptSecret !== true || addedKeyIn(line) === undefined);
-      // Workloads switch to the new Secret before the old one is deleted.
+      // A Secret that moves is created first, so that the workloads can switch to it before the old one is deleted.
       return { ...diffResult({ ...olds, drift }, news, replaces, isChanged), deleteBeforeReplace: false };
     },
 
@@ -228,10 +242,11 @@ export function createProvider(ctx: RunContext) {
         return undefined;
       }
       const managed = managedPart(found, props);
-      const live = Object.entries(decoded(secretFormat, found)).filter(([key]) => key in props.data);
+      const liveEntries = Object.entries(decoded(secretFormat, found)).filter(([key]) => key in props.data);
       return outputsOf({
         ...props,
-        data: isExclusive(found, props) ? Object.fromEntries(live) : writtenData(found, props),
+        // The values that others have written to a shared Secret are theirs, and must not be copied into the state.
+        data: isExclusive(found, props) ? Object.fromEntries(liveEntries) : writtenData(found, props),
         ...recordOf(found),
         drift: [...driftOf(secretFormat, managed, contentOf(props)), ...restartDrift(found)],
       });
@@ -307,7 +322,8 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
     clusterUid,
     uid,
     drift,
-    // Release 0.4.0 would delete the Secret, and 0.5.0 would overwrite values that others have written.
+    // Older releases would harm a shared Secret: 0.4.0 would delete it, and 0.5.0 would overwrite the values of others.
+    // The higher version makes them reject this state.
     schemaVersion: stateFormatFor(outputs.adopted === true || outputs.adoptSecret === true),
   };
 }
