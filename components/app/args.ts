@@ -155,7 +155,7 @@ export interface AppBucketArgs extends AppAccessArgs, StoreBucketNameArgs {
    */
   bucketAccessClassName?: pulumi.Input<string>;
   /**
-   * With `bucketClassName`: repairs a claim that COSI v0.2.2 leaves unready although its bucket exists.
+   * With `bucketClassName`: repairs a claim that COSI v0.2.2 leaves unready or unfinished although its bucket exists.
    *
    * @default true
    */

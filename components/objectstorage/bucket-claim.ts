@@ -129,7 +129,8 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, Co
   bucketNameFormat?: BucketNameFormat;
   /**
    * Controller mode: repairs a claim that COSI v0.2.2 leaves unready although its bucket exists, by temporarily
-   * setting `spec.existingBucketName` to the claim's own Bucket.
+   * setting `spec.existingBucketName` to the claim's own Bucket. Also completes a claim that an interrupted controller
+   * skips, by adding its finalizer or, if the user may, by resetting its status.
    *
    * @default true
    */

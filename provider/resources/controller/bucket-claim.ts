@@ -1,11 +1,10 @@
-import { stringAt } from "../../kubernetes/fields";
-import { describe, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import { fieldAt, stringAt } from "../../kubernetes/fields";
+import { describe, pathOf } from "../../kubernetes/object";
 import {
   bucketAccessKind,
   bucketClaimKind,
   bucketClassKind,
   bucketKind,
-  finalizers,
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
@@ -13,20 +12,19 @@ import { observedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { nonEmpty } from "../../util/values";
 import { storeBucketName } from "../bucket-access/store-bucket-name";
+import { whyUndeleted, whyUnready } from "./claim-diagnosis";
 import {
+  bucketName,
   ClaimRepair,
+  generatedBucketName,
   hasControllerFinalizer,
   hasUnfinishedRepair,
   isBucketReady,
-  repairAdvice,
-  repairPending,
   staticBucketName,
 } from "./claim-repair";
-import { ifAllowed, type ControlledKind, type Observation } from "./kind";
+import { ifAllowed, type ControlledKind, type Observation, type Operation } from "./kind";
 import { controlledProvider } from "./lifecycle";
-import type { Provisioned } from "./state";
-
-const bucketName = (claim: KubernetesObject) => stringAt(claim, "status", "bucketName");
+import type { ControlledOutputs, Provisioned } from "./state";
 
 /** Release 0.3.0 wrote the ID to Secrets. Where that can be a name, they must not change. */
 function recordedName({
@@ -42,6 +40,29 @@ function nameAtStore({ object, bucket }: Observation): string {
   const requestedName = bucketName(object) ?? "";
   if (staticBucketName(object) === null) return requestedName;
   return storeBucketName({ bucketId: stringAt(bucket, "status", "bucketID") ?? "", requestedName });
+}
+
+/** The controller and the sidecar clean up only after a claim and a Bucket that they have finished. */
+async function warnOfRemains(
+  { client, warnings }: Operation,
+  { object: claim, bucket: observed }: Observation,
+  state: ControlledOutputs,
+): Promise<void> {
+  // The controller creates the Bucket before it records the name.
+  const name = bucketName(claim) ?? staticBucketName(claim) ?? generatedBucketName(claim);
+  const bucket = bucketName(claim) === null ? await ifAllowed(client.get(bucketKind, { name })) : observed;
+  if (bucket === undefined) return;
+  const manual = 'See "What a deletion can leave" in docs/controller-mode.md.';
+  if (!hasControllerFinalizer(claim)) {
+    const verb = bucket === null && fieldAt(claim, "status") === undefined ? "may remain" : "remain";
+    warnings.warn(
+      `the claim lacks the controller's finalizer, so Bucket ${name} and its data ${verb}. ${manual}`,
+    );
+  } else if (bucket === null ? !state.ready : !isBucketReady(bucket)) {
+    warnings.warn(
+      `Bucket ${name} was not seen ready. If the driver has created its bucket, that may remain at the store. ${manual}`,
+    );
+  }
 }
 
 const model: ControlledKind = {
@@ -107,20 +128,21 @@ const model: ControlledKind = {
     }
   },
 
-  repair: (operation, claim, { namespace, uid, ready, repairStatus }, isResumed) =>
+  repair: (operation, claim, { namespace, uid, ready }, origin) =>
     new ClaimRepair(operation, {
       claim: { namespace, name: claim.metadata.name, uid },
       wasReady: ready,
       // Until the controller has written the Bucket's name, it has overwritten nothing.
-      mayHaveMissedProof: isResumed && bucketName(claim) !== null,
-      isEnabled: repairStatus !== false,
+      mayHaveMissedProof: origin === "resumed" && bucketName(claim) !== null,
+      origin,
     }),
 
   inspect: ({ object }) => (hasUnfinishedRepair(object) ? ["the repair of its status is unfinished"] : []),
 
   // Without the claim, the sidecar cannot revoke the remaining accesses.
-  async beforeDelete({ client, warnings }, { object }) {
-    const { metadata } = object;
+  async beforeDelete(operation, observation, state) {
+    const { client, warnings } = operation;
+    const { metadata } = observation.object;
     const accesses = await ifAllowed(
       client.list(bucketAccessKind, {
         namespace: metadata.namespace ?? "",
@@ -142,33 +164,14 @@ const model: ControlledKind = {
         `${describe(bucketClaimKind, metadata)} is still used by BucketAccess ${users.map((access) => access.metadata.name).join(", ")}. Delete these first.`,
       );
     }
-    const name = bucketName(object);
-    if (name !== null && !hasControllerFinalizer(object))
-      warnings.warn(`the claim lacks the controller's finalizer, so Bucket ${name} and its data remain.`);
+    await warnOfRemains(operation, observation, state);
     return undefined;
   },
 
-  likelyCause({ object, bucket }) {
-    const { namespace = "", name, deletionTimestamp } = object.metadata;
-    if (deletionTimestamp !== undefined) {
-      return "the driver cannot delete the bucket (it may not be empty), or the controller or sidecar is not running.";
-    }
-    if (bucketName(object) === null)
-      return "no COSI controller has processed the claim yet. Unless many claims are waiting, check that it is running and that the class exists.";
-    if (isBucketReady(object) && !hasControllerFinalizer(object)) {
-      const patch = { metadata: { finalizers: [...(object.metadata.finalizers ?? []), finalizers.claim] } };
-      return (
-        "the controller has not added its finalizer yet, without which deleting the claim leaks the bucket. If it never does, run: " +
-        `kubectl patch bucketclaim ${name} -n ${namespace} --type=merge -p '${JSON.stringify(patch)}'`
-      );
-    }
-    if (hasUnfinishedRepair(object)) return repairPending;
-    if (isBucketReady(bucket)) return `the Bucket is ready, but ${repairAdvice(object)}`;
-    const failure = "the driver cannot create the bucket, or its sidecar is not running.";
-    return bucket === null
-      ? `${failure} You may not get buckets. If an administrator finds the Bucket ready, ${repairAdvice(object)}`
-      : failure;
-  },
+  likelyCause: (observation, operation) =>
+    observation.object.metadata.deletionTimestamp === undefined
+      ? whyUnready(observation, operation)
+      : whyUndeleted(observation),
 };
 
 export function createProvider(ctx: RunContext) {

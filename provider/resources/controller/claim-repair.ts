@@ -1,24 +1,29 @@
 import { fieldAt, stringAt } from "../../kubernetes/fields";
-import { changeObject, type ObjectChange } from "../../kubernetes/metadata";
-import { pathOf, type KubernetesObject, type ObjectIdentity } from "../../kubernetes/object";
+import { withFinalizer } from "../../kubernetes/finalizers";
+import { changeObject, changeStatus, type ObjectChange } from "../../kubernetes/metadata";
+import { hasFinalizer, pathOf, type KubernetesObject, type ObjectIdentity } from "../../kubernetes/object";
 import { waitForObject } from "../../kubernetes/wait";
 import { bucketClaimKind, bucketKind, finalizers } from "../../models/objectstorage-v1alpha1/kinds";
 import { errorText } from "../../util/error-text";
-import { ifAllowed, type Operation, type Repair } from "./kind";
+import { ifAllowed, type Operation, type Origin, type Repair } from "./kind";
 
 /** `<claim UID>/<attempts>`. Records that a repair has started, so that a later run can continue the repair. */
 const repairAnnotation = "pulumi-cosi/repair";
 const firstDelayMs = 2000;
 /** Every attempt makes a pass in progress conflict, and a busy controller needs many seconds for one. */
 const maxDelayMs = 32_000;
+/** A controller with all 40 workers busy leaves a claim unchanged for about this long in the middle of a pass. */
+const idleMs = 16_000;
 
 export const isBucketReady = (object: KubernetesObject | undefined | null): boolean =>
   fieldAt(object, "status", "bucketReady") === true;
 
-export const hasControllerFinalizer = ({ metadata }: KubernetesObject): boolean =>
-  metadata.finalizers?.includes(finalizers.claim) === true;
+export const hasControllerFinalizer = (claim: KubernetesObject): boolean =>
+  hasFinalizer(claim, finalizers.claim);
 
-const generatedBucketName = ({ metadata: { uid = "" } }: KubernetesObject) => `bucket-${uid}`;
+export const bucketName = (claim: KubernetesObject): string | null => stringAt(claim, "status", "bucketName");
+
+export const generatedBucketName = ({ metadata: { uid = "" } }: KubernetesObject): string => `bucket-${uid}`;
 
 /** The static Bucket that a claim names. The value that a repair sets does not count. */
 export function staticBucketName(claim: KubernetesObject): string | null {
@@ -34,15 +39,11 @@ function attemptsOf({ metadata: { uid, annotations } }: KubernetesObject): numbe
 
 export const hasUnfinishedRepair = (claim: KubernetesObject): boolean => attemptsOf(claim) !== undefined;
 
-export const repairPending =
-  "the controller overwrote the claim's status. Unless repairStatus is false, Pulumi is repairing it, which needs a running controller.";
-
 /** The command that starts a repair once someone has confirmed that the Bucket is ready. It needs no further rights. */
-export function repairAdvice({ metadata: { namespace = "", name, uid = "" } }: KubernetesObject): string {
-  return (
-    "the controller overwrote the claim's status. Unless repairStatus is false, Pulumi repairs it after: " +
-    `kubectl annotate bucketclaim ${name} -n ${namespace} --overwrite ${repairAnnotation}=${uid}/0`
-  );
+export function startRepairCommand({
+  metadata: { namespace = "", name, uid = "" },
+}: KubernetesObject): string {
+  return `kubectl annotate bucketclaim ${name} -n ${namespace} --overwrite ${repairAnnotation}=${uid}/0`;
 }
 
 export interface ClaimRepairOptions {
@@ -51,8 +52,11 @@ export interface ClaimRepairOptions {
   readonly wasReady: boolean;
   /** The controller may have overwritten a ready status while no run was watching. @default false */
   readonly mayHaveMissedProof?: boolean;
-  /** If false, only the leftovers of an earlier repair are removed. */
-  readonly isEnabled: boolean;
+  /**
+   * Set by the claim's own operation, which also completes a pass that the controller has abandoned. An access does
+   * not, because the finalizer would change what deleting an adopted claim does.
+   */
+  readonly origin?: Origin;
 }
 
 /**
@@ -64,13 +68,22 @@ export interface ClaimRepairOptions {
  *    the only proof, the claim's accesses decide instead: the sidecar grants nothing until the Bucket is ready.
  * 2. The claim has the controller's finalizer. A ready claim never gets it, and its deletion would leak the bucket.
  * 3. The change is repeated until the claim is ready. The controller drops changes that arrive during a pass.
+ *
+ * The controller also skips every ready claim, so it never completes an interrupted pass once the sidecar has written
+ * `true`. If only the finalizer is missing, the repair adds it. If the Bucket's name is missing too, the repair writes
+ * `false`, which needs the permission to patch the status. A single conflicting write makes a pass fail and can cause
+ * exactly these states, so a new claim is left alone until it has the finalizer or has been idle for a while.
+ *
+ * With `repairStatus: false`, only the leftovers of an earlier repair are removed.
  */
 export class ClaimRepair implements Repair {
   #isProven: boolean;
   #mayReadBucket = true;
+  #mayPatchStatus = true;
   #isStopped = false;
   #latest: KubernetesObject | undefined;
-  #work = Promise.resolve();
+  #work: Promise<unknown> = Promise.resolve();
+  #versionAtLastRetry: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
   constructor(
@@ -78,14 +91,14 @@ export class ClaimRepair implements Repair {
     private readonly options: ClaimRepairOptions,
   ) {
     this.#isProven = options.wasReady;
-    if (options.isEnabled) this.#scheduleRetry(firstDelayMs);
+    if (operation.repairsStatus) this.#scheduleRetry(firstDelayMs);
   }
 
   notice(live: KubernetesObject): void {
     if (live.metadata.uid !== this.options.claim.uid) return;
     this.#latest = live;
     this.#isProven ||= isBucketReady(live);
-    if (this.options.isEnabled && this.#nextChange(live, false) !== undefined) {
+    if (this.operation.repairsStatus && this.#nextChange(live, false) !== undefined) {
       this.#enqueue(() => this.#change((claim) => this.#nextChange(claim, false), live));
     }
   }
@@ -101,11 +114,20 @@ export class ClaimRepair implements Repair {
       };
       await waitForObject(client, bucketClaimKind, claim, isSettled, deadline);
     }
-    await this.stop();
+    await this.#halt();
     if (this.#latest !== undefined) await this.#change(cleanUp, this.#latest);
   }
 
   async stop(): Promise<void> {
+    const hasFailed = !this.#isStopped;
+    await this.#halt();
+    if (!hasFailed || !this.operation.repairsStatus || this.options.origin === undefined || !this.#isProven)
+      return;
+    // The controller may still overwrite the ready status, which is the only proof that the next run could find.
+    await this.#change(recordProof).catch(this.#warn);
+  }
+
+  async #halt(): Promise<void> {
     this.#isStopped = true;
     clearTimeout(this.#timer);
     await this.#work;
@@ -113,12 +135,12 @@ export class ClaimRepair implements Repair {
 
   #scheduleRetry(delayMs: number): void {
     this.#timer = setTimeout(() => {
-      this.#enqueue(() => this.#retry());
+      this.#enqueue(() => this.#retry(delayMs));
       this.#scheduleRetry(Math.min(2 * delayMs, maxDelayMs));
     }, delayMs);
   }
 
-  async #retry(): Promise<void> {
+  async #retry(delayMs: number): Promise<void> {
     if (!this.#isProven && this.#mayReadBucket) {
       const name = `bucket-${this.options.claim.uid}`;
       const bucket = await ifAllowed(this.operation.client.get(bucketKind, { name }));
@@ -134,44 +156,86 @@ export class ClaimRepair implements Repair {
         });
       }
     }
-    await this.#change((claim) => this.#nextChange(claim, true));
+    const live = await this.#change((claim) => this.#nextChange(claim, true));
+    const { origin, claim } = this.options;
+    if (origin === undefined || live === undefined || live.metadata.uid !== claim.uid) return;
+    const isIdle = delayMs >= idleMs && live.metadata.resourceVersion === this.#versionAtLastRetry;
+    this.#versionAtLastRetry = live.metadata.resourceVersion;
+    if (origin !== "created" || isIdle) await this.#completePass(live);
+  }
+
+  async #completePass(known: KubernetesObject): Promise<void> {
+    const { claim } = this.options;
+    const isProven = (live: KubernetesObject) => this.#isProven || isBucketReady(live);
+    const step = (live: KubernetesObject) =>
+      completePass(live) ?? (isProven(live) ? recordProof(live) : undefined);
+    const live = await this.#change(step, known);
+    if (live === undefined || !this.#mayPatchStatus) return;
+    const reset = (found: KubernetesObject) =>
+      found.metadata.uid === claim.uid && isSkipped(found) && bucketName(found) === null
+        ? { bucketReady: false }
+        : undefined;
+    const written = await ifAllowed(changeStatus(this.operation.client, bucketClaimKind, claim, reset, live));
+    this.#mayPatchStatus = written !== null;
   }
 
   #nextChange(claim: KubernetesObject, isRetry: boolean): ObjectChange | undefined {
     const attempts = attemptsOf(claim);
     if (!this.#isProven && attempts === undefined) return undefined;
-    if (staticBucketName(claim) !== null || claim.metadata.deletionTimestamp !== undefined) return undefined;
-    const mark = (count: number) => ({
-      annotations: { [repairAnnotation]: `${this.options.claim.uid}/${count}` },
-    });
-    if (canRebind(claim)) {
-      if (stringAt(claim, "spec", "existingBucketName") !== null && !isRetry) return undefined;
-      const spec = { existingBucketName: generatedBucketName(claim) };
-      return { metadata: mark((attempts ?? 0) + 1), spec };
-    }
-    // The controller's first pass has not ended, and may still overwrite the only proof.
-    const isInFirstPass = !hasControllerFinalizer(claim);
-    return isInFirstPass && attempts === undefined ? { metadata: mark(0) } : undefined;
+    if (staticBucketName(claim) !== null || !canRebind(claim)) return undefined;
+    if (stringAt(claim, "spec", "existingBucketName") !== null && !isRetry) return undefined;
+    return {
+      metadata: mark(claim, (attempts ?? 0) + 1),
+      spec: { existingBucketName: generatedBucketName(claim) },
+    };
   }
 
-  async #change(
+  #change(
     change: (claim: KubernetesObject) => ObjectChange | undefined,
     known?: KubernetesObject,
-  ): Promise<void> {
+  ): Promise<KubernetesObject | undefined> {
     const { claim } = this.options;
     const ifSame = (live: KubernetesObject) => (live.metadata.uid === claim.uid ? change(live) : undefined);
-    await changeObject(this.operation.client, bucketClaimKind, claim, ifSame, known);
+    return changeObject(this.operation.client, bucketClaimKind, claim, ifSame, known);
   }
 
   /** A failed step is retried by the timer, and the operation's own timeout ends the attempts. */
-  #enqueue(step: () => Promise<void>): void {
-    this.#work = this.#work
-      .then(() => (this.#isStopped ? undefined : step()))
-      .catch((error: unknown) => {
-        const message = `cannot repair the claim's status: ${errorText(error)}`;
-        this.operation.ctx.log.warn(bucketClaimKind.kind, pathOf(this.options.claim), message);
-      });
+  #enqueue(step: () => Promise<unknown>): void {
+    this.#work = this.#work.then(() => (this.#isStopped ? undefined : step())).catch(this.#warn);
   }
+
+  readonly #warn = (error: unknown): void => {
+    const message = `cannot repair the claim's status: ${errorText(error)}`;
+    this.operation.ctx.log.warn(bucketClaimKind.kind, pathOf(this.options.claim), message);
+  };
+}
+
+function mark({ metadata: { uid = "" } }: KubernetesObject, attempts: number) {
+  return { annotations: { [repairAnnotation]: `${uid}/${attempts}` } };
+}
+
+/** True for a claim that the controller has not finished, and skips in any later pass. */
+function isSkipped(claim: KubernetesObject): boolean {
+  return (
+    isBucketReady(claim) && !hasControllerFinalizer(claim) && claim.metadata.deletionTimestamp === undefined
+  );
+}
+
+/** Records for later runs that the bucket of an unfinished claim exists. */
+function recordProof(claim: KubernetesObject): ObjectChange | undefined {
+  const isNeeded =
+    !hasControllerFinalizer(claim) && !hasUnfinishedRepair(claim) && staticBucketName(claim) === null;
+  return isNeeded ? { metadata: mark(claim, 0) } : undefined;
+}
+
+function completePass(claim: KubernetesObject): ObjectChange | undefined {
+  if (bucketName(claim) !== null)
+    return isSkipped(claim)
+      ? { metadata: { finalizers: withFinalizer(claim, finalizers.claim) } }
+      : undefined;
+  // Only a reset leaves `false` without a name. A controller that has just started can drop that change.
+  const isReset = fieldAt(claim, "status", "bucketReady") === false && hasUnfinishedRepair(claim);
+  return isReset ? { metadata: mark(claim, (attemptsOf(claim) ?? 0) + 1) } : undefined;
 }
 
 /** True for an unready claim whose Bucket the controller has created and protected. */
@@ -180,7 +244,7 @@ function canRebind(claim: KubernetesObject): boolean {
     !isBucketReady(claim) &&
     hasControllerFinalizer(claim) &&
     claim.metadata.deletionTimestamp === undefined &&
-    stringAt(claim, "status", "bucketName") === generatedBucketName(claim)
+    bucketName(claim) === generatedBucketName(claim)
   );
 }
 

@@ -34,6 +34,8 @@ export interface Operation {
   readonly warnings: Warnings;
   /** When all waits of the operation end, in milliseconds since the epoch. */
   readonly deadline: number;
+  /** The input `repairStatus`. */
+  readonly repairsStatus: boolean;
 }
 
 /** The cluster-scoped object that represents a claim's bucket. */
@@ -47,6 +49,12 @@ export interface ControlledBucket {
   /** The policies that decide whether the controller deletes the data. */
   policies(observation: Observation): ObservedPolicy[];
 }
+
+/**
+ * Where an operation has found its object: it has `created` it, has `resumed` one that an interrupted run created and
+ * nobody has watched since, or has an `existing` one from the state or an adoption.
+ */
+export type Origin = "created" | "resumed" | "existing";
 
 /** Helps the controller while an operation waits for it. */
 export interface Repair {
@@ -70,7 +78,7 @@ export interface ControlledKind {
   isReady(object: KubernetesObject, state: ControlledOutputs): boolean;
   read(observation: Observation, state: ControlledOutputs): Provisioned;
   /** Explains why the object is not ready or, if it is terminating, not deleted. */
-  likelyCause(observation: Observation, client: KubernetesClient): string | Promise<string>;
+  likelyCause(observation: Observation, operation: Operation): string | Promise<string>;
   /** Warns about the inputs of a new object. Runs in previews, without a cluster. */
   checkNew?(inputs: ControlledInputs, warnings: Warnings): void;
   /** @param source `undefined` if it may not be read. */
@@ -80,17 +88,20 @@ export interface ControlledKind {
     source: KubernetesObject | undefined,
     inputs: ControlledInputs,
   ): void | Promise<void>;
-  /** @param isResumed An interrupted run has created the object, so nobody has watched it since. */
   repair?(
     operation: Operation,
     object: KubernetesObject,
     state: ControlledOutputs,
-    isResumed: boolean,
+    origin: Origin,
   ): Repair | undefined;
+  /** Runs when an object that this stack has created is ready for the first time. */
+  afterProvisioning?(operation: Operation, observation: Observation): Promise<void>;
   /** Runs once an updated object is ready. Returns true if it must be observed again. */
   afterUpdate?(operation: Operation, observation: Observation, olds: ControlledOutputs): Promise<boolean>;
   /** Warns about the live objects after a create, update or refresh. Returns their drift. */
   inspect?(observation: Observation, warnings: Warnings): string[];
+  /** True if the controller could not clean up after the object yet, so that its deletion must wait until it is ready. */
+  isHalfProvisioned?(observation: Observation): boolean;
   /** @returns The only `resourceVersion` that is safe to delete, if it matters. */
   beforeDelete?(
     operation: Operation,

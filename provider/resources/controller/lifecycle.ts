@@ -41,7 +41,13 @@ import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
-import { requireServedVersion, requireSource, type ControlledKind, type Observation } from "./kind";
+import {
+  requireServedVersion,
+  requireSource,
+  type ControlledKind,
+  type Observation,
+  type Origin,
+} from "./kind";
 import { accountOf } from "./account";
 import { Observer } from "./observe";
 import { check, deletionRejected, diff, recordOf, rotatedEntry, survivesForcedReplacement } from "./plan";
@@ -114,7 +120,7 @@ class Lifecycle {
       existing === undefined
         ? await this.#createObject(observer, inputs, desired)
         : { object: existing, source: undefined };
-    const isResumed = existing !== undefined && inputs.adopt !== true;
+    const origin = existing === undefined ? "created" : inputs.adopt === true ? "existing" : "resumed";
     const id = object.metadata.uid ?? "";
     announce(keys.waitingKeys);
     const state = {
@@ -128,7 +134,7 @@ class Lifecycle {
     return {
       id,
       outs: await this.#finish(observer, id, { ...state, ...grantedClassOf(inputs, source) }, object, {
-        isResumed,
+        origin,
       }),
     };
   }
@@ -252,7 +258,7 @@ class Lifecycle {
     if (state.claimUid !== undefined) {
       const send = async (permit: RevokePermit) => {
         await this.#deleteAbandonedRotation(permit, observer, state);
-        if (!(await client.delete(model.kind, object.metadata, { uid }))) await observer.untilDeleted(object);
+        await this.#deleteAccess(permit, observer, state, object);
       };
       const key = call.account.credentials?.key;
       await (key
@@ -342,7 +348,7 @@ class Lifecycle {
 
   /** Deletes another generation of an access, unless the program still needs it. */
   async #deleteGeneration(
-    _permit: RevokePermit,
+    permit: RevokePermit,
     observer: Observer,
     state: ControlledOutputs,
     other: Pick<WaitingObject, "name" | "uid">,
@@ -355,8 +361,24 @@ class Lifecycle {
     if (found === undefined) return;
     const { uid, adopted } = identity(found);
     if (adopted || this.ctx.objectUsage.isUsed(uid)) return;
-    if (await observer.client.delete(this.model.kind, found.metadata, { uid })) return;
-    await observer.untilDeleted(found);
+    await this.#deleteAccess(permit, observer, state, found);
+  }
+
+  async #deleteAccess(
+    _permit: RevokePermit,
+    observer: Observer,
+    state: ControlledOutputs,
+    access: KubernetesObject,
+  ): Promise<void> {
+    const { model } = this;
+    if (!model.isReady(access, state) && access.metadata.deletionTimestamp === undefined) {
+      const observation = await observer.observe(access);
+      if (model.isHalfProvisioned?.(observation) === true)
+        await observer.untilReady(access, state, "existing");
+      else await model.beforeDelete?.(observer, observation, state);
+    }
+    if (await observer.client.delete(model.kind, access.metadata, { uid: identity(access).uid })) return;
+    await observer.untilDeleted(access);
   }
 
   /** Returns the object of an interrupted run, or the object to adopt. */
@@ -486,14 +508,15 @@ class Lifecycle {
     id: string,
     state: ControlledOutputs,
     object: KubernetesObject,
-    { olds, isResumed = false }: { olds?: ControlledOutputs; isResumed?: boolean },
+    { olds, origin = "existing" }: { olds?: ControlledOutputs; origin?: Origin },
   ): Promise<ControlledOutputs> {
     const { model } = this;
     this.ctx.objectUsage.use(state.uid);
     try {
-      let observation = await observer.untilReady(object, state, isResumed);
+      let observation = await observer.untilReady(object, state, origin);
       if (olds !== undefined && (await model.afterUpdate?.(observer, observation, olds)) === true)
         observation = await observer.observe(observation.object);
+      if (!state.ready && !state.adopted) await model.afterProvisioning?.(observer, observation);
       model.inspect?.(observation, observer.warnings);
       await this.#restoreLabels(observer, state, observation.object);
       const provisioned = this.#provisioned(observation, state);
@@ -567,7 +590,7 @@ class Lifecycle {
   async #observer(state: ControlledInputs & Provisioned & { objectName: string }): Promise<Observer> {
     this.#mask(state);
     const client = await this.ctx.clusters.connect(state.kubernetes ?? {});
-    return new Observer(this.ctx, client, this.#warnings(state), this.model, state.timeoutSeconds);
+    return new Observer(this.ctx, client, this.#warnings(state), this.model, state);
   }
 
   #mask({ credentials }: Provisioned): void {

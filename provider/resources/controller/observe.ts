@@ -11,9 +11,10 @@ import {
   type ControlledKind,
   type Observation,
   type Operation,
+  type Origin,
   type RelatedObject,
 } from "./kind";
-import type { ControlledOutputs } from "./state";
+import type { ControlledInputs, ControlledOutputs } from "./state";
 import type { Warnings } from "./warnings";
 
 const eventKind: KubernetesKind = { apiVersion: "v1", kind: "Event", plural: "events" };
@@ -25,19 +26,23 @@ const explainAfterMs = 20_000;
 export class Observer implements Operation {
   readonly #started = Date.now();
   readonly #progress: Progress;
+  readonly #timeoutSeconds: number;
+  readonly repairsStatus: boolean;
 
   constructor(
     readonly ctx: RunContext,
     readonly client: KubernetesClient,
     readonly warnings: Warnings,
     private readonly model: ControlledKind,
-    private readonly timeoutSeconds = 600,
+    { timeoutSeconds = 600, repairStatus = true }: ControlledInputs,
   ) {
+    this.#timeoutSeconds = timeoutSeconds;
+    this.repairsStatus = repairStatus;
     this.#progress = new Progress(ctx.log);
   }
 
   get deadline(): number {
-    return this.#started + this.timeoutSeconds * 1000;
+    return this.#started + this.#timeoutSeconds * 1000;
   }
 
   /** Reads the current state without waiting. */
@@ -55,10 +60,10 @@ export class Observer implements Operation {
   async untilReady(
     written: KubernetesObject,
     state: ControlledOutputs,
-    isResumed: boolean,
+    origin: Origin,
   ): Promise<Observation> {
     const { model } = this;
-    const object = await this.#untilObjectReady(written, state, isResumed);
+    const object = await this.#untilObjectReady(written, state, origin);
     // The COSI sidecar writes the bucket ID after it marks the claim ready. Rook changes the Secret before the bucket.
     const reference = bucketOf(this.model, object);
     const isReady = (live: KubernetesObject | undefined) =>
@@ -74,11 +79,11 @@ export class Observer implements Operation {
   async #untilObjectReady(
     written: KubernetesObject,
     state: ControlledOutputs,
-    isResumed: boolean,
+    origin: Origin,
   ): Promise<KubernetesObject> {
     const { model } = this;
     const self = { ...written.metadata, kind: model.kind };
-    const repair = model.repair?.(this, written, state, isResumed);
+    const repair = model.repair?.(this, written, state, origin);
     const isDone = (live: KubernetesObject | undefined) => {
       if (live !== undefined) repair?.notice(live);
       return live === undefined || model.isReady(live, state);
@@ -119,7 +124,7 @@ export class Observer implements Operation {
       const elapsed = Date.now() - this.#started;
       this.#progress.report(
         elapsed,
-        `Waiting for ${goal} (${Math.round(elapsed / 1000)} s of ${this.timeoutSeconds} s)`,
+        `Waiting for ${goal} (${Math.round(elapsed / 1000)} s of ${this.#timeoutSeconds} s)`,
       );
     }, 1000);
     const explain = async () => {
@@ -135,7 +140,7 @@ export class Observer implements Operation {
       clearTimeout(explanation);
     }
     const lines = [
-      `Timed out after ${this.timeoutSeconds} s waiting for ${goal}.`,
+      `Timed out after ${this.#timeoutSeconds} s waiting for ${goal}.`,
       ...(await this.#diagnose(object)),
       "Run the command again to keep waiting, or raise timeoutSeconds.",
     ];
@@ -174,7 +179,7 @@ export class Observer implements Operation {
     const cause =
       found === undefined && deletionTimestamp === undefined
         ? `${describe(source.kind, source)} does not exist.`
-        : await model.likelyCause(observation, client);
+        : await model.likelyCause(observation, this);
     return [
       `Status: ${JSON.stringify(fieldAt(object, "status") ?? {})}`,
       ...(deletionTimestamp === undefined ? [] : [`Finalizers: ${finalizers.join(", ")}`]),

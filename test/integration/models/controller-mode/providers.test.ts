@@ -244,7 +244,6 @@ describe("controller mode with a stand-in controller", function () {
       stringAt(live, "metadata", "annotations", annotation),
       stringAt(live, "spec", "existingBucketName"),
     ];
-    const isMarked = (live: KubernetesObject | undefined) => marks(live)[0] !== null;
     const until = async (done: (live: KubernetesObject | undefined) => boolean) => {
       const reference = { namespace, name: "photos" };
       assert.ok(done(await waitForObject(env.client, bucketClaimKind, reference, done, Date.now() + 30_000)));
@@ -287,13 +286,13 @@ describe("controller mode with a stand-in controller", function () {
       const seen: unknown[] = [];
       env.controller.beforeFinalizer = async ({ metadata }) => {
         if (metadata.finalizers !== undefined) return;
-        await until(isMarked);
-        await pause(100);
-        seen.push(marks(await liveClaim())[1]);
+        // Longer than the first retry. A write at this point would make upstream's pass fail.
+        await pause(2500);
+        seen.push(...marks(await liveClaim()));
       };
       env.controller.drops = (live) => marks(live)[0]?.endsWith("/1") === true;
       await assertRepaired(await create(claims, claim()));
-      assert.deepEqual(seen, [null]);
+      assert.deepEqual(seen, [null, null]);
     });
 
     it("is not ready without the finalizer, unless an earlier run has accepted it", async () => {
@@ -313,14 +312,17 @@ describe("controller mode with a stand-in controller", function () {
       assert.match(lines.join(), /lacks the controller's finalizer/);
     });
 
+    const isRebound = (live: KubernetesObject | undefined) => marks(live)[1] !== null;
+    const isOverwritten = (live: KubernetesObject | undefined) =>
+      fieldAt(live, "status", "bucketReady") === false;
     for (const [point, isReached] of Object.entries({
-      "has only recorded its proof": isMarked,
-      "has changed the spec": (live: KubernetesObject | undefined) => marks(live)[1] !== null,
+      "has seen the status overwritten": isOverwritten,
+      "has changed the spec": isRebound,
     })) {
       it(`is repaired by the next run if the first one ends after it ${point}`, async () => {
         const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
         const held = Promise.withResolvers<undefined>();
-        if (isReached === isMarked) env.controller.beforeFinalizer = () => held.promise;
+        if (isReached === isOverwritten) env.controller.beforeFinalizer = () => held.promise;
         else env.controller.drops = isReached;
         // The first run loses the cluster for good, and its state is discarded.
         const killed = claims.create(claim({ kubernetes: { kubeconfig: proxy.kubeconfig, stackId } }));
@@ -330,7 +332,7 @@ describe("controller mode with a stand-in controller", function () {
         held.resolve(undefined);
         const { resourceVersion } = (await liveClaim()).metadata;
         env.controller.drops = (live) =>
-          isReached !== isMarked && live.metadata.resourceVersion === resourceVersion;
+          isReached === isRebound && live.metadata.resourceVersion === resourceVersion;
         nextRun();
         await assertRepaired(await create(claims, claim()));
         assert.deepEqual(calls(), ["create photos"]);

@@ -72,6 +72,7 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
     cluster,
     client,
     store,
+    driver,
     driverName,
     controller,
     provisioner,

@@ -1,6 +1,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { fieldAt, stringAt } from "../../../../provider/kubernetes/fields";
+import { changeMetadata } from "../../../../provider/kubernetes/metadata";
 import {
   secretKind,
   type KubernetesKind,
@@ -27,6 +28,26 @@ import type { StandInOperator } from "./stand-in-operator";
  */
 export type Behavior = "normal" | "slow" | "failing" | "stuck" | "racing";
 
+/** The writes of upstream's two programs, each in the order of one pass. */
+const writes = {
+  controller: ["Bucket", "claim status", "claim finalizer", "delete Bucket"],
+  sidecar: [
+    ...(["create", "claim ready", "Bucket finalizer", "Bucket status"] as const),
+    ...(["grant", "Secret", "access finalizer", "access status"] as const),
+    ...(["revoke", "release Secret", "delete Secret", "release access"] as const),
+    ...(["delete", "release claim", "release Bucket"] as const),
+  ],
+} as const;
+type Program = keyof typeof writes;
+export type Write = (typeof writes)[Program][number];
+
+/** Ends the pass of a program that has stopped. */
+class Stopped extends Error {}
+const untilStopped = (pass: Promise<void>) =>
+  pass.catch((error: unknown) => {
+    if (!(error instanceof Stopped)) throw error;
+  });
+
 const eventKind = { apiVersion: "v1", kind: "Event", plural: "events" };
 const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? "";
 const isReady = (object: KubernetesObject) => fieldAt(object, "status", "bucketReady") === true;
@@ -43,6 +64,8 @@ export class StandInController {
   /** Upstream drops a change that arrives during a pass. Versions of a claim that this accepts are ignored. */
   drops: (claim: KubernetesObject) => boolean = () => false;
   #behavior: Behavior = "normal";
+  #stopsBefore: Write | undefined;
+  #stopped: Program | undefined;
   readonly #locks = new KeyedLock();
   readonly #kinds: readonly KubernetesKind[];
 
@@ -65,10 +88,13 @@ export class StandInController {
         { method: "GET", path, query: { watch: "true", resourceVersion: "0" }, about },
         3_600_000,
       )) {
-        void this.#reconcile(kind, fieldAt(event, "object") as KubernetesObject);
+        const object = fieldAt(event, "object") as KubernetesObject;
+        if (kind !== bucketKind) void this.#reconcile(kind, object);
+        // The sidecar sees the end of a Bucket only if it is running at that moment.
+        else if (text(event, "type") === "DELETED") this.#releaseClaim(object).catch(() => undefined);
       }
     };
-    for (const kind of this.#kinds) {
+    for (const kind of [...this.#kinds, bucketKind]) {
       // The server rejects watches until a first request has filled the kind's cache.
       await transport.send({
         method: "GET",
@@ -84,12 +110,38 @@ export class StandInController {
   async setBehavior(behavior: Behavior): Promise<void> {
     const catchesUp = behavior === "normal" && this.#behavior !== "normal";
     this.#behavior = behavior;
-    for (const kind of catchesUp ? this.#kinds : []) {
+    if (catchesUp) await this.#catchUp();
+  }
+
+  /** Stops the controller or the sidecar just before one of its writes. The other program keeps running. */
+  stopBefore(write: Write): void {
+    this.#stopsBefore = write;
+  }
+
+  get hasStopped(): boolean {
+    return this.#stopped !== undefined;
+  }
+
+  /** Starts the program that {@link stopBefore} has stopped. It begins a new pass for every object. */
+  async restart(): Promise<void> {
+    const { hasStopped } = this;
+    this.#stopsBefore = this.#stopped = undefined;
+    if (hasStopped) await this.#catchUp();
+  }
+
+  #begin(write: Write): void {
+    const program = writes.controller.some((own) => own === write) ? "controller" : "sidecar";
+    if (write === this.#stopsBefore) this.#stopped = program;
+    if (program === this.#stopped) throw new Stopped();
+  }
+
+  async #catchUp(): Promise<void> {
+    for (const kind of this.#kinds) {
       await Promise.all((await this.client.list(kind)).map((object) => this.#reconcile(kind, object)));
     }
   }
 
-  #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject): Promise<void> {
+  #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject, retryMs = 100): Promise<void> {
     const step = async () => {
       // A step that is in progress ignores `setBehavior`.
       const behavior = this.#behavior;
@@ -102,17 +154,27 @@ export class StandInController {
       else if (kind === bucketAccessKind)
         await (isDeleted ? this.#revoke(object) : this.#grant(object, behavior));
       else await this.#operate(object, behavior);
-      if (isDeleted) await this.#setFinalizers(kind, object);
     };
-    return this.#locks
-      .run(metadata.uid ?? "", step)
-      .catch((error: unknown) =>
-        this.#event(kind, { metadata }, "Failed", errorText(error)).catch(() => undefined),
+    return untilStopped(this.#locks.run(metadata.uid ?? "", step)).catch(async (error: unknown) => {
+      await this.#event(kind, { metadata }, "Failed", errorText(error)).catch(() => undefined);
+      if (kind !== bucketAccessKind) return;
+      // The sidecar repeats a failed pass with a growing delay.
+      void pause(retryMs, undefined, { ref: false }).then(() =>
+        this.#reconcile(kind, { metadata }, Math.min(2 * retryMs, 30_000)),
       );
+    });
   }
 
   async #provision(claim: KubernetesObject, behavior: Behavior): Promise<void> {
-    if (isReady(claim) || this.drops(claim)) return;
+    if (this.drops(claim)) return;
+    // The controller skips a ready claim, even if it has never finished its own pass.
+    if (!isReady(claim)) await untilStopped(this.#bind(claim, behavior));
+    const name = stringAt(claim, "spec", "existingBucketName") ?? `bucket-${claim.metadata.uid ?? ""}`;
+    const bucket = await this.client.get(bucketKind, { name });
+    if (bucket !== undefined) await this.#createBucket(claim, bucket, behavior);
+  }
+
+  async #bind(claim: KubernetesObject, behavior: Behavior): Promise<void> {
     const { client } = this;
     const { namespace, name, uid = "" } = claim.metadata;
     const existing = stringAt(claim, "spec", "existingBucketName");
@@ -120,6 +182,7 @@ export class StandInController {
     const bucketClassName = text(claim, "spec", "bucketClassName");
     const binding = { bucketClaim: { namespace, name, uid }, protocols: fieldAt(claim, "spec", "protocols") };
     let bucket = await client.get(bucketKind, { name: bucketName });
+    this.#begin("Bucket");
     if (bucket === undefined) {
       const { driverName, deletionPolicy } = await this.#require(bucketClassKind, bucketClassName);
       bucket = await client.create(bucketKind, {
@@ -129,29 +192,55 @@ export class StandInController {
     } else await client.patch(bucketKind, bucket.metadata, { spec: binding });
     if (behavior === "racing") await this.#createBucket(claim, bucket, behavior);
     // A claim that names a Bucket becomes ready whether or not the bucket exists.
+    this.#begin("claim status");
     await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: existing !== null });
     await this.beforeFinalizer(claim);
+    this.#begin("claim finalizer");
     await this.#setFinalizers(bucketClaimKind, claim, finalizers.claim);
-    if (behavior !== "racing") await this.#createBucket(claim, bucket, behavior);
   }
 
   /** The sidecar's part. It marks the claim ready only once. */
   async #createBucket(claim: KubernetesObject, bucket: KubernetesObject, behavior: Behavior): Promise<void> {
     if (isReady(bucket)) return;
     if (behavior === "failing") return this.#event(bucketKind, bucket, "FailedCreateBucket");
+    this.#begin("create");
     const bucketID =
       stringAt(bucket, "spec", "existingBucketID") ??
       (await this.#call("create", claim, this.driver.client.create(bucket.metadata.name))).bucketId;
+    this.#begin("claim ready");
     await this.client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: true });
+    this.#begin("Bucket finalizer");
+    await this.#setFinalizers(bucketKind, bucket, finalizers.bucket);
+    this.#begin("Bucket status");
     await this.client.patchStatus(bucketKind, bucket.metadata, { bucketReady: true, bucketID });
   }
 
+  /** Like upstream, this never finishes if the Bucket is missing, or has a finalizer but no ID. */
   async #deleteClaim(claim: KubernetesObject): Promise<void> {
-    const { metadata, spec, status } = await this.#require(bucketKind, text(claim, "status", "bucketName"));
-    if (text(spec, "deletionPolicy") === "Delete" && status !== undefined) {
-      await this.#call("delete", claim, this.driver.client.delete(text(status, "bucketID")));
+    const bucket = await this.#require(bucketKind, text(claim, "status", "bucketName"));
+    if (bucket.metadata.deletionTimestamp === undefined) {
+      this.#begin("delete Bucket");
+      if (await this.client.delete(bucketKind, bucket.metadata)) return;
     }
-    await this.client.delete(bucketKind, metadata);
+    this.#begin("delete");
+    if (text(bucket, "spec", "deletionPolicy") === "Delete")
+      await this.#call("delete", claim, this.driver.client.delete(text(bucket, "status", "bucketID")));
+    this.#begin("release claim");
+    // Upstream releases the claim first. This order keeps the tests from racing with the Bucket's end.
+    if (this.#stopsBefore !== "release Bucket") await this.#setFinalizers(bucketKind, bucket);
+    await this.#releaseClaim(bucket);
+    this.#begin("release Bucket");
+  }
+
+  async #releaseClaim({ spec }: KubernetesObject): Promise<void> {
+    this.#begin("release claim");
+    const reference = {
+      namespace: text(spec, "bucketClaim", "namespace"),
+      name: text(spec, "bucketClaim", "name"),
+    };
+    const change = ({ metadata }: KubernetesObject) =>
+      metadata.uid === text(spec, "bucketClaim", "uid") ? { finalizers: [] } : undefined;
+    await changeMetadata(this.client, bucketClaimKind, reference, change);
   }
 
   async #grant(access: KubernetesObject, behavior: Behavior): Promise<void> {
@@ -164,6 +253,7 @@ export class StandInController {
     if (behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
     const { namespace = "", uid = "" } = access.metadata;
     const bucket = await this.#bucketOf(access);
+    this.#begin("grant");
     const key = await this.#call(
       "grant",
       access,
@@ -184,15 +274,18 @@ export class StandInController {
         protocols: [text(access, "spec", "protocol")],
       },
     };
-    await this.client.create(secretKind, {
-      metadata: {
-        namespace,
-        name: text(access, "spec", "credentialsSecretName"),
-        finalizers: [finalizers.secret],
-      },
-      stringData: { BucketInfo: JSON.stringify(info) },
-    });
+    const secret = { namespace, name: text(access, "spec", "credentialsSecretName") };
+    this.#begin("Secret");
+    // A repeated grant keeps the Secret of the first one.
+    if ((await this.client.get(secretKind, secret)) === undefined) {
+      await this.client.create(secretKind, {
+        metadata: { ...secret, finalizers: [finalizers.secret] },
+        stringData: { BucketInfo: JSON.stringify(info) },
+      });
+    }
+    this.#begin("access finalizer");
     await this.#setFinalizers(bucketAccessKind, access, finalizers.access);
+    this.#begin("access status");
     await this.client.patchStatus(bucketAccessKind, access.metadata, {
       accessGranted: true,
       accountID: key.accountId,
@@ -202,6 +295,7 @@ export class StandInController {
   /** Like upstream, this never finishes if the claim or the Secret is missing. */
   async #revoke(access: KubernetesObject): Promise<void> {
     const bucketId = text(await this.#bucketOf(access), "status", "bucketID");
+    this.#begin("revoke");
     await this.#call(
       "revoke",
       access,
@@ -212,13 +306,18 @@ export class StandInController {
       text(access, "spec", "credentialsSecretName"),
       access.metadata.namespace,
     );
+    this.#begin("release Secret");
     await this.#setFinalizers(secretKind, secret);
+    this.#begin("delete Secret");
     await this.client.delete(secretKind, secret.metadata);
+    this.#begin("release access");
+    await this.#setFinalizers(bucketAccessKind, access);
   }
 
   async #operate(claim: KubernetesObject, behavior: Behavior): Promise<void> {
     if (claim.metadata.deletionTimestamp !== undefined) {
       if (await this.operator?.unbind(claim)) this.#record("delete", claim);
+      await this.#setFinalizers(objectBucketClaimKind, claim);
     } else if (behavior === "failing" && text(claim, "status", "phase") !== "Bound") {
       await this.client.patchStatus(objectBucketClaimKind, claim.metadata, { phase: "Pending" });
       await this.#event(objectBucketClaimKind, claim, "ProvisioningFailed");
