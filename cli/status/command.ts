@@ -17,6 +17,7 @@ import { json } from "../project-folder";
 import { nameOfUrn, typeOfUrn } from "../review/resources";
 import { InterruptedError } from "../run-pulumi";
 import { UsageError, parseFlags } from "../usage-error";
+import { parseAllowed, withAllowed } from "./allowed";
 import { renderDetails, renderTable } from "./render";
 import type { AccessStatus } from "./report";
 import { hasEncryptedSchedule, statusOf } from "./stack-status";
@@ -39,6 +40,9 @@ Options:
   --state <file>   Output of pulumi stack export, or - for standard input. Without --offline,
                    it must have been exported with --show-secrets
   --offline        Read only the state
+  --allow <code>:<name>
+                   Accept a deliberate finding, such as extra-group:auditors or overdue:photos.
+                   Repeat it, or separate several with commas
   --json           Print JSON
   -h, --help       Show this help
 
@@ -50,6 +54,7 @@ const flags = {
   stack: { type: "string", short: "s" },
   state: { type: "string" },
   offline: { type: "boolean", default: false },
+  allow: { type: "string", multiple: true },
   json: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -75,17 +80,20 @@ export const statusCommand: Command = {
       throw new UsageError(`Unexpected argument ${JSON.stringify(extra)}. Pass one name.`);
     if (values.stack !== undefined && values.state !== undefined)
       throw new UsageError("Pass either --stack or --state.");
+    const allow = parseAllowed(values.allow);
 
     const view = { now: Date.now(), offline: values.offline, screen: terminal.screen };
     // One after the other, because each may have to ask for the passphrase.
     const { resources, accesses: all } = await readState(values, terminal);
     const ctx = await contextFor(values, terminal);
     const accesses = name === undefined ? all : named(all, name);
-    const result = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() => {
+    const checked = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() => {
       showProgress("", terminal);
       return ctx?.connections.close();
     });
     if (terminal.interrupt.aborted) throw new InterruptedError("The checks were interrupted");
+    const { accesses: result, problems } = withAllowed(checked, allow);
+    for (const problem of problems) terminal.err(`${printable(oneLine(problem))}\n`);
 
     if (values.json) terminal.out(json({ offline: values.offline, accesses: result }));
     else if (name === undefined) terminal.out(renderTable(result, view));

@@ -4,6 +4,7 @@ import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
 import { typeName } from "../../provider/models/descriptors";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
+import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
@@ -11,7 +12,7 @@ import type { Entry, StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
 import type { EditedObject } from "./written-entries";
 
-type Described = Omit<AccessStatus, "findings" | "notes" | "unchecked">;
+type Described = Omit<AccessStatus, "findings" | "allowed" | "notes" | "unchecked">;
 
 /** The most urgent come first. */
 export function findingsOf(
@@ -26,6 +27,7 @@ export function findingsOf(
     ...(observed
       ? [...findingsOfPods(access, observed), ...ofUntracked(observed), ...ofRights(observed)]
       : []),
+    ...(observed ? findingsOfExtras(status.name, observed) : []),
     ...ofUpdate(access),
     ...ofSchedule(status, now),
     ...ofOldKeys(status.keys, Array.isArray(observed?.revoked), now),

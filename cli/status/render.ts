@@ -3,7 +3,7 @@ import { alignedLines } from "../columns";
 import type { Screen } from "../command";
 import { findingLines, uncheckedLines } from "./causes";
 import { coloured, fittedTable, wholeTable, wrapped, type Colour } from "./layout";
-import type { AccessStatus, KeyStatus, Unchecked } from "./report";
+import type { AccessStatus, Finding, KeyStatus, Unchecked } from "./report";
 import type { DeclaredRights } from "./stored-access";
 import { ageOf, count, dayOf, listed, timeOf } from "./text";
 
@@ -23,6 +23,13 @@ const verdictColours: Record<Verdict, Colour> = {
   unknown: "yellow",
   ok: "green",
 };
+
+const rightsCodes: readonly Finding["code"][] = [
+  "changed-rights",
+  "extra-group",
+  "extra-policy",
+  "extra-right",
+];
 
 export function renderTable(all: readonly AccessStatus[], view: View): string {
   if (all.length === 0) return "The stack has no accesses.\n";
@@ -48,7 +55,9 @@ export function renderTable(all: readonly AccessStatus[], view: View): string {
   return paragraphs(
     screen ? fittedTable(rows, layout, screen, (row) => colours[row]) : wholeTable(rows, screen),
     sentences(findingLines(accesses, nameOf, screen ? 5 : Infinity)),
-    sentences(accesses.flatMap((access) => access.notes.map((note) => `${nameOf(access)}: Note: ${note}`))),
+    sentences(
+      accesses.flatMap((access) => notesOf(access).map((note) => `${nameOf(access)}: Note: ${note}`)),
+    ),
     sentences(uncheckedLines(accesses, nameOf)),
     sentences([totalsOf(accesses, view)]).map((line) => coloured(line, colours[0], screen)),
   );
@@ -83,9 +92,11 @@ function totalsOf(accesses: readonly AccessStatus[], { offline }: View): string 
 export function renderDetails(access: AccessStatus, view: View): string {
   const { name, type, secret, rights, rotatesAt, keys, findings, unchecked } = access;
   const late = overdue(rotatesAt, view);
+  const isChanged = [...findings, ...access.allowed].some(({ code }) => rightsCodes.includes(code));
   const isCompared =
-    !view.offline && keys[0]?.atStore !== "missing" && !unchecked.some(({ check }) => check === "rights");
-  const isChanged = findings.some(({ code }) => code === "changed-rights");
+    !view.offline &&
+    keys[0]?.atStore !== "missing" &&
+    !unchecked.some(({ check }) => check === "rights" || (check === "extras" && !isChanged));
   const parameters = Object.entries(rights.parameters).filter(
     ([key]) => !["accessMode", "mode", "prefix"].includes(key),
   );
@@ -115,9 +126,16 @@ export function renderDetails(access: AccessStatus, view: View): string {
     alignedLines(rows),
     wholeTable(keyRows, view.screen),
     findings.flatMap(({ message }) => wrapped(message, view.screen)),
-    access.notes.flatMap((note) => wrapped(`Note: ${note}`, view.screen)),
+    notesOf(access).flatMap((note) => wrapped(`Note: ${note}`, view.screen)),
     uncheckedLines([access]).flatMap((line) => wrapped(line, view.screen)),
   );
+}
+
+function notesOf({ notes, allowed }: AccessStatus): string[] {
+  const accepted = allowed.map(({ summary, name }) => (name === undefined ? summary : `${summary} ${name}`));
+  return accepted.length === 0
+    ? [...notes]
+    : [...notes, `--allow accepts: ${[...new Set(accepted)].join(", ")}.`];
 }
 
 /** Adds the type where two accesses have one name. */

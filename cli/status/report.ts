@@ -16,6 +16,8 @@ export interface AccessStatus {
   /** The current key comes first. */
   readonly keys: readonly KeyStatus[];
   readonly findings: readonly Finding[];
+  /** The findings that `--allow` has accepted. They are not in `findings`. */
+  readonly allowed: readonly Finding[];
   /** What may need attention, but does not change the exit code. */
   readonly notes: readonly string[];
   readonly unchecked: readonly Unchecked[];
@@ -42,18 +44,28 @@ export interface Holder {
   readonly pods: readonly string[];
 }
 
+export const findingCodes = [
+  "overdue",
+  "dead-key",
+  "untracked-key",
+  "changed-rights",
+  "extra-key",
+  "extra-group",
+  "extra-policy",
+  "extra-right",
+  "missing-record",
+  "missing-secret",
+  "changed-secret",
+  "missing-bucket",
+  "old-key",
+  "revoked-key-in-use",
+  "incomplete",
+] as const;
+
 export interface Finding {
-  readonly code:
-    | "overdue"
-    | "dead-key"
-    | "untracked-key"
-    | "changed-rights"
-    | "missing-secret"
-    | "changed-secret"
-    | "missing-bucket"
-    | "old-key"
-    | "revoked-key-in-use"
-    | "incomplete";
+  readonly code: (typeof findingCodes)[number];
+  /** For an extra key, group, policy or right, its name in the store. */
+  readonly name?: string;
   /** For the column `STATUS`. */
   readonly summary: string;
   /** What was found, and what to do. */
@@ -65,6 +77,7 @@ export interface Unchecked {
     | "schedule"
     | "key"
     | "rights"
+    | "extras"
     | "other keys"
     | "bucket"
     | "Secret"

@@ -82,6 +82,7 @@ function accessStatus(
   return {
     ...status,
     findings: findingsOf(status, access, observed, now),
+    allowed: [],
     notes: observed === undefined ? [] : notesOfPods(access, observed),
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,
@@ -115,6 +116,7 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
     ["schedule", hasEncryptedSchedule(access) && { reason, isPermanent: false }],
     ["key", observed?.key],
     ["rights", observed?.rights],
+    ...(observed?.extras?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => ["extras", why]),
     ["other keys", observed?.untracked],
     ["bucket", observed?.missingBuckets],
     ["Secret", observed?.secret?.content],

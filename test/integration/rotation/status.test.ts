@@ -12,7 +12,7 @@ import { fieldAt } from "../../../provider/kubernetes/fields";
 import { readStringMap } from "../../../provider/util/values";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { adminClient } from "../../../tools/local/stores/clients";
+import { adminClient, s3Client } from "../../../tools/local/stores/clients";
 import {
   accessesIn,
   kubeconfigOfAccount,
@@ -23,6 +23,7 @@ import {
 import { readFile } from "../../support/docs/page";
 import { withEnvironment } from "../../support/environment";
 import { useSimulatedStack } from "../../support/simulated-stack";
+import { addExtras, followStep, joinMinioGroup, removeRecord } from "../../support/stores/account-extras";
 
 describe("pulumi-cosi status, on MinIO and an API server with a simulated engine", function () {
   const { driver, store, cluster, secrets, state, backUp, up } = useSimulatedStack("minio");
@@ -218,11 +219,63 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
       const result = await status();
       assert.deepEqual([result.code, rowOf(result, "photos")["STATUS"]], [1, summary], result.out);
       assert.match(result.out, /Run `pulumi up --refresh`/);
+      if (summary === "rights changed") assert.match(result.out, /the policy "readwrite"/);
       assert.ok(!(result.out + result.err).includes(key));
       await up(photos(), { refresh: true });
       assert.equal(await verdict(), "0 ok");
     });
   }
+
+  const account = async () => {
+    const { AWS_ACCESS_KEY_ID: accessKeyId = "", AWS_SECRET_ACCESS_KEY: secretAccessKey = "" } =
+      await secret();
+    return { ...minio(), accountId: accessKeyId, accessKeyId, secretAccessKey };
+  };
+
+  it("names a group and a service account, which outlive up --refresh, until they are allowed or removed", async () => {
+    await up(photos());
+    const names = await addExtras(minio(), "minio", await account());
+    await up(photos(), { refresh: true });
+    assert.equal(await verdict(), "1 extra group, extra key");
+    const [{ findings } = assert.fail()] = accessesIn(await status({}, "--json"));
+    assert.deepEqual(
+      findings.map(({ name }) => name),
+      names,
+    );
+
+    const allow = findings.flatMap(({ message }) => /`(--allow) '?([^'`]+)/.exec(message)?.slice(1) ?? []);
+    const allowed = await status({}, "photos", ...allow);
+    assert.equal(allowed.code, 0, allowed.out);
+    assert.match(
+      allowed.out,
+      /Rights: +changed[^]*--allow accepts: extra group the auditors, extra key by-hand/,
+    );
+    for (const { message } of findings) await followStep(minio(), "minio", message);
+    assert.equal(await verdict(), "0 ok");
+  });
+
+  it("names the check that an administrator of 0.6.0 may not make, and exits with 0 unless another finds something", async () => {
+    await up(photos());
+    const key = await readOnlyAdministrator(minio(), "admin:ListServiceAccounts");
+    const variables = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey };
+    const result = await status(variables);
+    assert.deepEqual([result.code, rowOf(result, "photos")["STATUS"]], [0, "key ok, extras unknown"]);
+    assert.match(result.out, /Cannot check extras: .* admin:ListServiceAccounts/);
+    await joinMinioGroup(minio(), (await account()).accountId, "writers");
+    assert.equal(await verdict(variables), "1 extra group");
+  });
+
+  it("reports an overwritten policy, and its advice revokes the key", async () => {
+    await up(photos());
+    const leaked = await account();
+    await removeRecord(minio(), leaked);
+    await s3Client(leaked).listBuckets({});
+    assert.equal(await verdict(), "1 record missing");
+    assert.match((await status()).out, /new trigger with overlapHours: 0 and whenInUse: "revoke"/);
+    await up(photos({ rotation: { trigger: "leak-1", overlapHours: 0, whenInUse: "revoke" } }));
+    await assert.rejects(s3Client(leaked).listBuckets({}), { name: "InvalidAccessKeyId" });
+    assert.equal(await verdict(), "0 ok");
+  });
 
   it("reports the newer key that an older state does not track", async () => {
     await up(photos({ rotation: { trigger: 1 } }));
