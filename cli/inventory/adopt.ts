@@ -1,5 +1,4 @@
 import { canBeBucket } from "../../drivers/s3/core/names";
-import type { Tags } from "../../drivers/s3/core/tags";
 import type { Terminal } from "../command";
 import { InputError } from "../input";
 import { printable } from "../printable";
@@ -10,7 +9,7 @@ import { type AdoptedBucket, driverArguments, programSource } from "./program";
 import { Progress } from "./progress";
 import type { States } from "./states";
 import { classifyBucket } from "./status";
-import { type OpenStore, attempt } from "./store";
+import { type OpenStore, type StoredEntry, attempt } from "./store";
 
 /**
  * Writes a program that adopts buckets with their current settings.
@@ -38,7 +37,7 @@ export async function adoptBuckets(
     declarations: { file: "index.ts", text: source, noun: "buckets" },
   });
   for (const { name, omitted } of buckets) {
-    const { resource, status } = classifyBucket({ name, record: records.get(name) ?? {} }, states);
+    const { resource, status } = classifyBucket({ name, record: {}, ...records.get(name) }, states);
     if (resource !== undefined)
       warn(`bucket ${name} is managed by ${resource}. Declare its settings in only one program.`);
     else if (status === "other-stack")
@@ -58,10 +57,18 @@ export async function adoptBuckets(
 }
 
 async function requireRecords({ backend, address }: OpenStore, names: readonly string[]) {
-  const records = new Map<string, Tags>();
+  const records = new Map<string, StoredEntry>();
   for (const name of names.filter(canBeBucket)) {
     const record = await attempt(`read bucket ${name}`, () => backend.buckets.recordOf(name));
-    if (record !== undefined) records.set(name, record);
+    if (record !== undefined) {
+      const aliases = await attempt(`read bucket ${name}`, async () => backend.buckets.aliasesOf?.(name));
+      records.set(name, { name, record, aliases });
+      continue;
+    }
+    const explanation = await attempt(`find bucket ${name}`, async () =>
+      backend.buckets.explainAbsence?.(name),
+    );
+    if (explanation !== undefined) throw new InputError(`Cannot adopt the bucket: ${explanation}.`);
   }
   const missing = names.filter((name) => !records.has(name)).map((name) => JSON.stringify(name));
   if (missing.length === 0) return records;

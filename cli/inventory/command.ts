@@ -106,7 +106,8 @@ async function list(
     buckets: await scanBuckets(store, terminal),
     accounts: await scanAccounts(store, terminal),
   };
-  const buckets = scans.buckets.entries.map((entry) => classifyBucket(entry, states));
+  const displaced = scans.buckets.entries.filter(({ id }) => id !== undefined);
+  const buckets = scans.buckets.entries.map((entry) => classifyBucket(entry, states, displaced));
   const accounts = scans.accounts.entries.map((entry) => classifyAccount(entry, states));
   const incomplete = Object.entries<Scan>(scans).flatMap(([noun, scan]) =>
     scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,

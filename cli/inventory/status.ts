@@ -27,12 +27,33 @@ export interface InventoryEntry {
   readonly driver?: string | undefined;
   /** The bucket that an account was granted for. */
   readonly bucket?: string | undefined;
+  /** The other global aliases of a Garage bucket. */
+  readonly aliases?: readonly string[] | undefined;
+  /** The ID of a Garage bucket whose `name` is not one of its global aliases. */
+  readonly id?: string | undefined;
   /** Why its record could not be read. */
   readonly problem?: string | undefined;
 }
 
-export function classifyBucket(bucket: StoredEntry, states: States): InventoryEntry {
-  return classify(bucket, states.buckets.get(bucket.name), states);
+/** @param displaced The buckets that have lost the alias in their record, which another bucket may have now. */
+export function classifyBucket(
+  bucket: StoredEntry,
+  states: States,
+  displaced: readonly StoredEntry[] = [],
+): InventoryEntry {
+  const { name, aliases, id } = bucket;
+  const owns = ({ owners }: StateResource, { record }: StoredEntry) =>
+    owners?.includes(record[TAG.owner] ?? "") === true;
+  const usersOf = (alias: string) =>
+    states.buckets
+      .get(alias)
+      .filter((resource) => !displaced.some((other) => other.name === alias && owns(resource, other)));
+  const resources = [
+    ...(id === undefined ? usersOf(name) : []),
+    ...states.buckets.get(name).filter((resource) => owns(resource, bucket)),
+    ...(aliases ?? []).flatMap(usersOf),
+  ];
+  return { ...classify(bucket, resources, states), aliases, id };
 }
 
 export function classifyAccount(account: StoredEntry, states: States): InventoryEntry {

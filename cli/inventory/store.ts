@@ -5,7 +5,7 @@ import { amazonS3Url } from "../../drivers/s3/aws-partition";
 import { selectBackend } from "../../drivers/s3/backends/select";
 import { type StoreConfig, readDriverConfig, usesDefaultCredentials } from "../../drivers/s3/config";
 import type { Backend } from "../../drivers/s3/core/backend";
-import type { ListedEntry, ListedPage } from "../../drivers/s3/core/listing";
+import type { AliasedBucket, ListedEntry, ListedPage } from "../../drivers/s3/core/listing";
 import { RecentWrites } from "../../drivers/s3/core/recent-writes";
 import { connectStore, requireDefaultCredentials } from "../../drivers/s3/core/store";
 import { isOfOtherRegion, kindOf, reasonOf } from "../../drivers/s3/core/store-error";
@@ -18,9 +18,7 @@ import { UsageError } from "../usage-error";
 import { Progress, type ProgressTerminal } from "./progress";
 
 /** A bucket or a user, with its ownership record. */
-export interface StoredEntry {
-  readonly name: string;
-  readonly record: Tags;
+export interface StoredEntry extends AliasedBucket {
   /** Why the record could not be read. It is then empty. */
   readonly problem?: string;
 }
@@ -153,12 +151,13 @@ async function whileThrottled<T>(request: () => Promise<T>): Promise<T> {
 }
 
 async function withRecord(
-  { name, record: listed, isInOtherRegion }: ListedEntry,
+  { name, record: listed, isInOtherRegion, read }: ListedEntry,
   recordOf: (name: string) => Promise<Tags | undefined>,
 ): Promise<StoredEntry | undefined> {
   const elsewhere = { name, record: {}, problem: "it is in another region" };
   if (isInOtherRegion === true) return elsewhere;
   try {
+    if (read !== undefined) return await whileThrottled(read);
     const record = listed ?? (await whileThrottled(() => recordOf(name)));
     return record && { name, record };
   } catch (error) {

@@ -16,7 +16,7 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
     ...(noun === "account"
       ? { BUCKET: ({ bucket }) => bucket }
       : { OWNER: ({ owner, driver }) => owner ?? driver }),
-    DETAILS: detailsOf,
+    DETAILS: (entry) => [detailsOf(entry), ...namesOf(entry)].filter(Boolean).join("; ") || undefined,
   };
   const rows = groups
     .flatMap(([, group]) => group)
@@ -36,6 +36,11 @@ function detailsOf({ resource, replacedAt, origin, stack, problem }: InventoryEn
     return replacedAt === undefined ? owner : `waiting key of ${owner}, replaced at ${replacedAt}`;
   }
   return origin === undefined ? stack && `created by ${stack}` : `created as ${describe(origin)}`;
+}
+
+function namesOf({ name, aliases, id }: InventoryEntry): string[] {
+  const missing = id === name ? "no alias" : `not a global alias, ID ${id ?? ""}`;
+  return [...(id === undefined ? [] : [missing]), ...(aliases ? [`also named ${aliases.join(", ")}`] : [])];
 }
 
 function describe({ project = "?", stack = "?", namespace, name = "?" }: Origin): string {

@@ -2,6 +2,7 @@
 import { propertyName } from "../../provider/contracts/registry";
 import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
 import { typeName } from "../../provider/models/descriptors";
+import { rejectedAtAddress } from "../../provider/resources/bucket-access/findings";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
 import { findingsOfExtras } from "./extras";
@@ -74,12 +75,11 @@ function ofKey({ source }: StoredAccess, { key }: Observation): Finding[] {
   const messages = {
     dead: "The store rejects the key. Run `pulumi up --refresh` to give the account a new secret.",
     missing: `${source === "controller" ? "The BucketAccess is not in the cluster" : "The account is not in the store"}. Run \`pulumi up --refresh\` to get a new key.`,
+    rejected: rejectedAtAddress,
     disabled:
       "The account is disabled, perhaps to stop a leak. If that was a mistake, enable it in the store. Otherwise change rotation.trigger and run `pulumi up`.",
   };
-  return [
-    { code: "dead-key", summary: key === "disabled" ? "key disabled" : "key dead", message: messages[key] },
-  ];
+  return [{ code: "dead-key", summary: `key ${key === "missing" ? "dead" : key}`, message: messages[key] }];
 }
 
 function ofSecret(

@@ -14,6 +14,7 @@ import {
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { accessGuard } from "../../provider/resources/bucket-access/store-record";
+import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
 import { tryStore } from "../../provider/resources/driver/store-presence";
@@ -99,7 +100,11 @@ export class Observer {
   }
 
   /** Asks on behalf of the account, whose record identifies the store even if the bucket is gone. */
-  async #missingBuckets({ entry, bucket }: StoredAccess): Promise<Observation["missingBuckets"]> {
+  async #missingBuckets({
+    entry,
+    bucket,
+    declarations,
+  }: StoredAccess): Promise<Observation["missingBuckets"]> {
     const { bucketId, additionalBuckets = [], driver, objects } = typed<AccessOutputs>(entry);
     const subject = [entry, bucket ?? entry]
       .map(typed<StoredResource>)
@@ -111,7 +116,9 @@ export class Observer {
       return unsupported;
     const missing: number[] = [];
     for (const [index, id] of [bucketId, ...additionalBuckets.map((other) => other.bucketId)].entries()) {
-      const owners = { owners: ownersOf(subject), buckets: [], account: false };
+      // The driver can then tell whether the name still leads to the bucket that the stack owns.
+      const isOwn = declarations[index]?.map(typed<BucketOutputs>).some(isOwned) === true;
+      const owners = { owners: ownersOf(subject), buckets: isOwn ? [id] : [], account: false };
       const scope: StoreScope = { expected: { ...store, bucketId: id }, owners, ownersAreComplete: true };
       const failure = await tryStore(this.ctx, subject, scope, "bucket");
       if (failure !== undefined) return failed(failure);

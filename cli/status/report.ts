@@ -29,7 +29,7 @@ export interface KeyStatus {
   readonly account: string | null;
   readonly issuedAt: string | null;
   /** Only for the current key. */
-  readonly atStore?: "works" | "dead" | "missing" | "disabled" | "unknown";
+  readonly atStore?: "works" | "dead" | "missing" | "disabled" | "rejected" | "unknown";
   /** Only for a waiting key. */
   readonly replacedAt?: string | null;
   readonly overlapEndsAt?: string | null;

@@ -47,7 +47,8 @@ export interface Extra {
 }
 
 export interface Inspection {
-  readonly key: "works" | "dead" | "missing" | "disabled" | Unchecked;
+  /** `rejected`: the store has the key, but its S3 address rejects it, so a new key would not help. */
+  readonly key: "works" | "dead" | "missing" | "disabled" | "rejected" | Unchecked;
   readonly rights: RightsChange | Unchecked;
   readonly extras?: { readonly found: Extra[]; readonly unchecked: Unchecked[] };
   readonly unrecorded?: UnrecordedAccount;

@@ -33,6 +33,7 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
       return records.find((record) => record?.owner !== undefined);
     },
     hasBucket: async (bucketId) => (await driver.holdsBucket(bucketId)) !== undefined,
+    explainAbsence: (bucketId) => driver.buckets.explainAbsence(bucketId),
     async hasAccount(bucketId, accountId) {
       const users = usersOf(bucketId, accountId);
       // Only a missing account is worth the wait for an eventually consistent store.

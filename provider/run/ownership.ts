@@ -95,6 +95,7 @@ interface Users {
  */
 export class OwnershipIndex {
   readonly #users = new Map<string, Users>();
+  #hasAdopted = false;
 
   constructor(
     private readonly drivers: Drivers,
@@ -155,7 +156,13 @@ export class OwnershipIndex {
 
   /** Records that an existing resource keeps the object. @param entry Lets {@link release} undo this. */
   keep(object: OwnedObject, entry?: ResourceId): void {
+    this.#hasAdopted ||= object.isGiven === true;
     this.#own(object, { entry });
+  }
+
+  /** True if a resource of the program keeps an object whose id it was given. */
+  get hasAdopted(): boolean {
+    return this.#hasAdopted;
   }
 
   adopt(object: OwnedObject, adopters: readonly ResourceId[]): void {

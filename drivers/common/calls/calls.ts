@@ -136,10 +136,10 @@ export class Calls {
     const verified = store && (await this.guard?.verify(store, owners));
     const formerStore = verified?.formerStore;
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
-    const presence = store && (await this.guard?.find(store, owners));
+    const warnings: string[] = [];
+    const presence = store && (await collectWarnings(warnings, () => this.guard?.find(store, owners)));
     if (presence !== undefined) trailers.set(presenceMetadata, presence);
     const ownerGuard = new OwnerGuard(owners);
-    const warnings: string[] = [];
     const response = await collectWarnings(warnings, () =>
       ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId, succession))),
     );

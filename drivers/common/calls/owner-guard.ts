@@ -143,7 +143,7 @@ export class OwnerGuard {
    * @throws OtherOwnerError
    */
   async require(kind: OwnedKind, id: string, read: () => Promise<Owner>): Promise<void> {
-    if (!this.#expectsToOwn(kind, id)) return;
+    if (!this.expectsToOwn(kind, id)) return;
     const owner = this.#owners[kind].has(id) ? this.#owners[kind].get(id) : await read();
     if (owner !== undefined && !this.allows(kind, id, owner)) throw new OtherOwnerError(kind, id, owner);
   }
@@ -151,11 +151,12 @@ export class OwnerGuard {
   /** True if the call may change an object that has this recorded owner. */
   allows(kind: OwnedKind, id: string, owner: Owner): boolean {
     return (
-      owner === undefined || !this.#expectsToOwn(kind, id) || this.expected?.owners.includes(owner) === true
+      owner === undefined || !this.expectsToOwn(kind, id) || this.expected?.owners.includes(owner) === true
     );
   }
 
-  #expectsToOwn(kind: OwnedKind, id: string): boolean {
+  /** False for an adopted object, and for a caller without metadata. */
+  expectsToOwn(kind: OwnedKind, id: string): boolean {
     return (kind === "account" ? this.expected?.account : this.expected?.buckets.includes(id)) === true;
   }
 }

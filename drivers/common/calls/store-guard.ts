@@ -1,7 +1,9 @@
 import type { ExpectedOwners, ExpectedStore, Presence } from "../../../provider/contracts/metadata";
 import { sha256 } from "../../../provider/util/values";
 import { DriverError } from "../driver-error";
+import { warnCaller } from "./call-warnings";
 import { parseStrings } from "./caller";
+import { OwnerGuard } from "./owner-guard";
 
 /** Read-only access to the facts that identify a driver's store. */
 export interface StoreProbe {
@@ -21,6 +23,8 @@ export interface StoreProbe {
   account(bucketId: string, accountId: string): Promise<Ownership | undefined>;
   /** Unlike a record, which can be absent or outlive its object, this shows whether the data is there. */
   hasBucket(bucketId: string): Promise<boolean>;
+  /** Says where the running call's bucket is, if the store still has it under another name. */
+  explainAbsence?(bucketId: string): Promise<string | undefined>;
   hasAccount(bucketId: string, accountId: string): Promise<boolean>;
 }
 
@@ -129,7 +133,7 @@ export class StoreGuard {
   async find(expected: ExpectedStore, owners?: ExpectedOwners): Promise<Presence | undefined> {
     const { find, identity, bucketId, accountId } = expected;
     if (find === undefined || bucketId === undefined) return undefined;
-    if (find === "bucket") return (await this.store.hasBucket(bucketId)) ? "present" : "missing";
+    if (find === "bucket") return this.#findBucket(bucketId, owners);
     if (accountId === undefined) return undefined;
     if (await this.store.hasAccount(bucketId, accountId)) return "present";
     // The caller replaces a missing key, so an equal address is not enough.
@@ -139,6 +143,14 @@ export class StoreGuard {
       (instance !== undefined && isSameInstance(instance, await this.#storeInstance()) === true) ||
       (await this.#holds({ ...expected, accountId: undefined }, owners, false));
     return isProven ? "missing" : "unproven";
+  }
+
+  /** If the caller's bucket has lost its name, another bucket that has the name now must not pass for it. */
+  async #findBucket(bucketId: string, owners: ExpectedOwners | undefined): Promise<Presence> {
+    const explanation = await new OwnerGuard(owners).run(() => this.store.explainAbsence?.(bucketId));
+    if (explanation === undefined) return (await this.store.hasBucket(bucketId)) ? "present" : "missing";
+    warnCaller(`${explanation}.`);
+    return "missing";
   }
 
   /** True if the store has the caller's resource. */

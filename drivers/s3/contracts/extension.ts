@@ -63,6 +63,16 @@ export function extensionService(driver: Driver, calls: Calls): Service {
       },
     }),
 
+    listBucketAliases: calls.unary({
+      rpc: "ListBucketAliases",
+      attempt: ({ bucketId }) => `list the aliases of bucket ${quote(bucketId)}`,
+      subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
+      handle: async ({ bucketId }) => {
+        checkRequired("bucket_id", bucketId);
+        return { aliases: await driver.buckets.aliasesOf(bucketId) };
+      },
+    }),
+
     updateBucketAccess: calls.unary({
       rpc: "UpdateBucketAccess",
       attempt: ({ accountId }) => `update the buckets of account ${quote(accountId)}`,

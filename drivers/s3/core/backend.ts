@@ -90,6 +90,13 @@ export interface BucketStore {
    * Absent if a bucket cannot outlive its name or its record.
    */
   readonly remnantsOf?: ((name: string) => Promise<Remnant[]>) | undefined;
+  /** The other names of the caller's bucket. Absent if a bucket has exactly one name. */
+  readonly aliasesOf?: ((name: string) => Promise<string[]>) | undefined;
+  /**
+   * Explains why a name does not lead to the bucket that the caller means, although the store has that bucket.
+   * Absent if a bucket has exactly one name.
+   */
+  readonly explainAbsence?: ((name: string) => Promise<string | undefined>) | undefined;
   /** Runs a task with a client that has full access to one of the driver's buckets, or with `allowForeign` to any bucket. */
   withClient<T>(
     name: string,

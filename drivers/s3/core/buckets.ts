@@ -156,9 +156,20 @@ export class Buckets {
   async whileExists<T>(id: string, task: (record: Tags) => Promise<T>): Promise<T> {
     return this.#locked(id, async () => {
       const record = canBeBucket(id) ? await this.backend.buckets.recordOf(id) : undefined;
-      if (record === undefined) throw new DriverError("not-found", "the store has no such bucket");
-      return task(record);
+      if (record !== undefined) return task(record);
+      const explanation = await this.explainAbsence(id);
+      throw new DriverError("not-found", explanation ?? "the store has no such bucket");
     });
+  }
+
+  /** See `BucketStore.aliasesOf`. */
+  async aliasesOf(id: string): Promise<string[]> {
+    return canBeBucket(id) ? ((await this.backend.buckets.aliasesOf?.(id)) ?? []) : [];
+  }
+
+  /** See `BucketStore.explainAbsence`. */
+  async explainAbsence(id: string): Promise<string | undefined> {
+    return canBeBucket(id) ? this.backend.buckets.explainAbsence?.(id) : undefined;
   }
 
   async #create(name: string, parameters: Parameters, owner: string | undefined): Promise<void> {

@@ -29,7 +29,10 @@ export interface Driver {
   readonly endpoint: string;
   /** URL at which clients exchange a token for credentials. */
   readonly stsEndpoint: string;
-  readonly buckets: Pick<Buckets, "create" | "delete" | "beginDelete" | "transfer" | "recordPolicy">;
+  readonly buckets: Pick<
+    Buckets,
+    "create" | "delete" | "beginDelete" | "transfer" | "recordPolicy" | "aliasesOf" | "explainAbsence"
+  >;
   readonly accounts: Pick<
     Accounts,
     "grant" | "grantRole" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
@@ -99,6 +102,8 @@ export function createDriver(
         delete: async (...args) => (await connect()).buckets.delete(...args),
         transfer: async (...args) => (await connect()).buckets.transfer(...args),
         recordPolicy: async (...args) => (await connect()).buckets.recordPolicy(...args),
+        aliasesOf: async (...args) => (await connect()).buckets.aliasesOf(...args),
+        explainAbsence: async (...args) => (await connect()).buckets.explainAbsence(...args),
         beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),
       },
       accounts: {

@@ -39,6 +39,8 @@ export function guardedBackend(backend: Backend): Backend {
       ((await buckets.remnantsOf?.(name)) ?? []).filter(({ record }) =>
         OwnerGuard.current().allows("bucket", name, record[TAG.owner]),
       ),
+    aliasesOf: buckets.aliasesOf?.bind(buckets),
+    explainAbsence: buckets.explainAbsence?.bind(buckets),
     withClient: (name, ...rest) => requireBucket(name).then(() => buckets.withClient(name, ...rest)),
   };
 

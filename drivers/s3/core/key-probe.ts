@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { ListBucketsCommand, ListObjectsV2Command, type S3Client } from "@aws-sdk/client-s3";
-import type { Inspection } from "../../common/account-service";
+import type { Inspection, Unchecked } from "../../common/account-service";
 import type { AccessKey, Permission } from "./backend";
 import type { Store } from "./store";
-import { kindOf, reasonOf } from "./store-error";
+import { isKeyRejectedByGarage, kindOf, reasonOf } from "./store-error";
 
 const REJECTED = ["InvalidAccessKeyId", "SignatureDoesNotMatch"];
 
@@ -14,30 +14,46 @@ const PAUSES_MS = { usual: [500], eventuallyConsistent: [1000, 2000, 4000, 4000]
 export async function probeKey(
   store: Store,
   key: AccessKey,
-  { bucket, prefix, mode }: Permission,
+  permission: Permission,
   isEventuallyConsistent: boolean,
 ): Promise<Inspection["key"]> {
-  const list = (s3: S3Client) =>
-    s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix || undefined, MaxKeys: 1 }));
+  const result = await tryKey(store, key, permission, isEventuallyConsistent);
+  if (result !== "rejected") return result;
+  // A proxy that rewrites requests breaks every signature. A read-only administrator may not list objects.
+  const own = await failureOf(
+    listOne(store.s3, permission).catch(() => store.s3.send(new ListBucketsCommand({ MaxBuckets: 1 }))),
+  );
+  if (own === undefined) return "dead";
+  return { reason: `the store rejects the administrator too: ${reasonOf(own)}`, isPermanent: false };
+}
+
+/** Like {@link probeKey}, but does not find out whether a rejection is due to the key or to the way to the store. */
+export async function tryKey(
+  store: Store,
+  key: AccessKey,
+  permission: Permission,
+  isEventuallyConsistent = false,
+): Promise<"works" | "rejected" | Unchecked> {
   const client = store.withKey({ accessKeyId: key.id, secretAccessKey: key.secret });
-  const isRejection = (error: unknown) => error instanceof Error && REJECTED.includes(error.name);
-  let error = await failureOf(list(client));
+  let error = await failureOf(listOne(client, permission));
   for (const pause of PAUSES_MS[isEventuallyConsistent ? "eventuallyConsistent" : "usual"]) {
-    if (isRejection(error)) error = await sleep(pause).then(() => failureOf(list(client)));
+    if (isRejection(error)) error = await sleep(pause).then(() => failureOf(listOne(client, permission)));
   }
   // A store authenticates a request before it looks for the bucket or at the policy.
   if (error === undefined || kindOf(error) === "not-found") return "works";
   if (kindOf(error) === "permission-denied")
-    return mode === "wo"
+    return permission.mode === "wo"
       ? "works"
       : { reason: "the store denies it a listing of the bucket", isPermanent: true };
-  if (!isRejection(error)) return { reason: reasonOf(error), isPermanent: false };
-  // A proxy that rewrites requests breaks every signature. A read-only administrator may not list objects.
-  const own = await failureOf(
-    list(store.s3).catch(() => store.s3.send(new ListBucketsCommand({ MaxBuckets: 1 }))),
-  );
-  if (own === undefined) return "dead";
-  return { reason: `the store rejects the administrator too: ${reasonOf(own)}`, isPermanent: false };
+  return isRejection(error) ? "rejected" : { reason: reasonOf(error), isPermanent: false };
+}
+
+function listOne(s3: S3Client, { bucket, prefix }: Permission): Promise<unknown> {
+  return s3.send(new ListObjectsV2Command({ Bucket: bucket, Prefix: prefix || undefined, MaxKeys: 1 }));
+}
+
+function isRejection(error: unknown): boolean {
+  return isKeyRejectedByGarage(error) || (error instanceof Error && REJECTED.includes(error.name));
 }
 
 /**

@@ -22,4 +22,17 @@ export interface ListedEntry {
   readonly record?: Tags;
   /** Its record cannot be read here. For an opt-in region, the error would not say why. */
   readonly isInOtherRegion?: boolean;
+  /** Reads the record of a bucket that its name may not identify. Returns undefined if it has been deleted. */
+  readonly read?: () => Promise<AliasedBucket | undefined>;
+}
+
+/** A bucket in a store where it can have no name, or several. */
+export interface AliasedBucket {
+  /** The name in its record, or else one of its aliases, or else its ID. */
+  readonly name: string;
+  readonly record: Tags;
+  /** Its other global aliases. Absent if it has none. */
+  readonly aliases?: readonly string[] | undefined;
+  /** The store's own ID. Present only if `name` is not one of its global aliases, so that no resource can reach it by `name`. */
+  readonly id?: string | undefined;
 }

@@ -99,6 +99,7 @@ export function kindOf(error: unknown): ErrorKind {
     return error.kind;
   }
   if (isIamQuota(error)) return "failed-precondition";
+  if (isKeyRejectedByGarage(error)) return "unauthenticated";
   const known = kindOfCode(codeOf(error));
   if (known !== undefined) {
     return known;
@@ -124,6 +125,15 @@ function isIamQuota(error: unknown): boolean {
     codeOf(error) === "LimitExceeded" &&
     error instanceof Error &&
     /(Users|Roles|Policies)PerAccount|policy ?size/i.test(error.message)
+  );
+}
+
+/** Garage has the same code for a key that it cannot authenticate and for a missing permission. */
+export function isKeyRejectedByGarage(error: unknown): error is Error {
+  return (
+    codeOf(error) === "AccessDenied" &&
+    error instanceof Error &&
+    /^Forbidden: (Invalid signature|No such key|Access key \S+ has expired)/.test(error.message)
   );
 }
 

@@ -7,6 +7,7 @@ import {
   type GetDeploymentSettingsRequest,
   type InspectAccountRequest,
   type ListAccountsRequest,
+  type ListBucketAliasesRequest,
   type RecordDeletionPolicyRequest,
   type RepairAccountRequest,
   type RevokeUnrecordedAccountRequest,
@@ -32,6 +33,7 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     updateDeploymentSettings: (request: UpdateDeploymentSettingsRequest) =>
       call(deploymentService.updateDeploymentSettings, request),
     takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
+    listBucketAliases: (request: ListBucketAliasesRequest) => call(service.listBucketAliases, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),
     listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),

@@ -16,6 +16,11 @@ export const findings = {
   untrackedKeys: "the store has keys that the state lacked",
 } as const;
 
+/** Also a finding of `pulumi-cosi status`. */
+export const rejectedAtAddress =
+  "The S3 address rejects the key, although the store's admin API confirms it. A new key would not help, so none is issued. " +
+  "Check that the address leads to the same store, and that a proxy in front of it passes on the Host header unchanged.";
+
 const notAsked: Unknown = { reason: "the store was not asked", isPermanent: true };
 
 export function hasFinding({ drift }: Pick<AccessOutputs, "drift">, finding: keyof typeof findings): boolean {
@@ -101,6 +106,7 @@ function reportAccount(ctx: RunContext, access: AccessOutputs, { key, rights }: 
         "KeyRejected",
         `The store rejects the key. The next \`pulumi up\` sets a new secret on ${account}.`,
       );
+    else if (key === "rejected") warn("KeyRejected", rejectedAtAddress);
     else if (key === "disabled")
       warn(
         "AccountChanged",

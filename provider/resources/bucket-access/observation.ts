@@ -30,9 +30,10 @@ import { accessGuard } from "./store-record";
 export interface AccountObservation {
   /**
    * `dead`: the account exists, but the store rejects its key. `missing`: the store lacks the account. A role has no
-   * key to test, so it counts as `works` if it exists.
+   * key to test, so it counts as `works` if it exists. `rejected`: the admin API confirms the key, but the S3 address
+   * rejects it.
    */
-  readonly key: "works" | "dead" | "missing" | "disabled" | Unknown;
+  readonly key: "works" | "dead" | "missing" | "disabled" | "rejected" | Unknown;
   /** The rights that the account has gained and lost, compared with those that the driver gave it. */
   readonly rights: { readonly extra: readonly string[]; readonly lost: readonly string[] } | Unknown;
   /**
@@ -48,7 +49,7 @@ export interface AccessObservation extends AccountObservation {
   readonly untracked: readonly UntrackedAccount[] | Unknown;
 }
 
-const keyStates = ["works", "dead", "missing", "disabled"] as const;
+const keyStates = ["works", "dead", "missing", "disabled", "rejected"] as const;
 
 const olderDriver: Unknown = {
   reason: "this version of the driver does not look for added keys, groups or policies",

@@ -95,7 +95,7 @@ function damageToKey(
   const isRepairable = !(isUnchecked(key) && key.isPermanent && isUnchecked(rights));
   const isElsewhere = isAtOtherAddress(olds, scope);
   // The account in a former store has an earlier secret, so the state's key is dead there even if no check can show that.
-  if (scope.returnedFrom !== undefined && key !== "works") {
+  if (scope.returnedFrom !== undefined && !isKnownToStore(key)) {
     if (key !== "missing" && key !== "disabled" && isRepairable) return "replaced";
     // The caller then replaces the account, as in any other move.
     scope.formerStore = scope.returnedFrom;
@@ -137,4 +137,9 @@ function withKey(
       postgres: login ? loginVariables({ ...login, password: secret }) : { ...variables, PGPASSWORD: secret },
     },
   };
+}
+
+/** True if the account has this secret, even if a proxy keeps the key from working. */
+function isKnownToStore(key: AccountObservation["key"]): boolean {
+  return key === "works" || key === "rejected";
 }

@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import { noOwner, ownerOf } from "../../contracts/metadata";
 import { knownContract } from "../../contracts/registry";
+import type { DriverError } from "../../driver/call/driver-error";
 import { hasCode } from "../../driver/call/outcome";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
@@ -10,6 +11,7 @@ import { CosiError } from "../../util/errors";
 import { servesExtension } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
+import { explanationOf } from "./missing-bucket";
 import type { BucketInputs, CheckedInputs } from "./state";
 import { targetOf } from "./target";
 
@@ -87,8 +89,13 @@ export async function takeOwnership(
   }
 }
 
-function notFound({ driver, objects }: CheckedInputs, bucketId: string, cause: unknown): CosiError {
+function notFound({ driver, objects }: CheckedInputs, bucketId: string, cause: DriverError): CosiError {
   const input = objects === undefined ? "existingBucketId" : modelNamed(objects.model).advice.existingId;
+  const explanation = explanationOf(cause);
+  if (explanation !== undefined) {
+    const text = `Bucket ${bucketId} cannot be adopted: ${explanation} as ${input}.`;
+    return new CosiError("BucketNotFound", text, { cause });
+  }
   return new CosiError(
     "BucketNotFound",
     `Bucket ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}. Correct ${input}. ` +

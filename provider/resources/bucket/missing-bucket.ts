@@ -1,4 +1,5 @@
 import { contractTerms } from "../../contracts/registry";
+import type { DriverError } from "../../driver/call/driver-error";
 import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -21,6 +22,14 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
     `${object === "bucket" ? "Bucket" : "Deployment"} ${bucketId ?? name} does not exist at driver ${driver.driverName} ` +
       `and is not recreated. Restore it in the store${rights} and run pulumi up. ${alternative}`,
   );
+}
+
+/**
+ * Why the bundled driver has returned NOT_FOUND, if its store has the bucket under another name. Only such a
+ * message has advice after a semicolon.
+ */
+export function explanationOf({ details }: DriverError): string | undefined {
+  return /^cannot [^:]*: (.*; .*)$/.exec(details.reason)?.[1];
 }
 
 /** Warns once per run, although both the refresh and the diff notice it. */

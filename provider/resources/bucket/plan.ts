@@ -210,7 +210,7 @@ function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], is
       id,
       driver,
     });
-  if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]] });
+  if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]], isGiven: true });
 }
 
 /** Describes the decision to people. The text is stored and compared, so changing it causes a diff. */

@@ -18,6 +18,7 @@ import { wouldKeepName } from "../deployment/identity";
 import { servesStoreOf } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
+import { aliasesOf } from "./aliases";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
 import { byOption, dataProtectedMessage } from "./plan-errors";
@@ -135,6 +136,14 @@ function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: Bucke
 /** True if another resource of this run uses or declares a bucket that would be deleted. Throws if that is unclear. */
 async function isInUse(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
   if (!deletesData(storedFacts(outputs))) return false;
+  if (await isInUseAs(ctx, outputs, bucketId)) return true;
+  for (const alias of bucketId === null ? [] : await aliasesOf(ctx, outputs, bucketId)) {
+    if (await isInUseAs(ctx, outputs, alias)) return true;
+  }
+  return false;
+}
+
+async function isInUseAs(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
   const bucket = ownedBucket(outputs, bucketId);
   const entry = identifyBucket(outputs).id;
   const distinctFrom = [];

@@ -26,7 +26,8 @@ import { recordedUnsupported, requireCapabilities } from "../driver/capabilities
 import { connect } from "../driver/driver-reference";
 import { refreshLimitSeconds } from "../driver/store-presence";
 import { storeScope } from "../../driver/call/store-scope";
-import { missingBucket, warnOfMissingBucket } from "./missing-bucket";
+import { aliasesOf } from "./aliases";
+import { explanationOf, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { parametersChanged } from "../shared-plan";
 import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
 import { adoptionSteps } from "./plan-errors";
@@ -238,7 +239,8 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
   const kept: SettingField[] = [];
   const write = async (field: SettingField, value: WireSettings): Promise<void> => {
     if (!declared.includes(field)) {
-      const setting = settingOf({ ...outs, driver }, field);
+      const own = settingOf({ ...outs, driver }, field);
+      const setting = { ...own, ids: [...own.ids, ...(await aliasesOf(ctx, { ...outs, driver }, bucketId))] };
       // The setting has moved to another resource.
       if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return;
       if (ctx.settingWriters.mayBeSkipped(field, ctx.steps.of(identifyBucket(inputs)).options)) {
@@ -496,7 +498,14 @@ function explain(
         "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
     );
   }
-  return hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner" ? missingBucket(bucket) : error;
+  if (!hasCode(error, status.NOT_FOUND) || error.errorCode === "OtherOwner") return error;
+  const explanation = explanationOf(error);
+  return explanation === undefined
+    ? missingBucket(bucket)
+    : new CosiError(
+        "BucketMissing",
+        `Bucket ${bucket.bucketId ?? bucket.name} was not changed: ${explanation}.`,
+      );
 }
 
 function irreversibleLock({ name }: BucketOutputs): CosiError {

@@ -156,10 +156,13 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
           () => limited.client.grant("ordinary", "denied"),
           () => limited.client.revoke("ordinary", accountId),
         ]) {
-          await assert.rejects(call, {
-            code: status.PERMISSION_DENIED,
-            details: /lack administrator rights/,
-          });
+          await assert.rejects(
+            call,
+            // The secret of a key is no admin token at all.
+            name === "garage"
+              ? { code: status.UNAUTHENTICATED, details: /rejects the admin token/ }
+              : { code: status.PERMISSION_DENIED, details: /lack administrator rights/ },
+          );
         }
       });
     }

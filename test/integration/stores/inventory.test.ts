@@ -17,6 +17,7 @@ import { beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { declarationsOf, inventoryReport, runInventory } from "../../support/stores/inventory";
 import { assertWorks, inventory } from "../../support/stores/probes";
+import { GarageAdmin } from "../../support/stores/garage-stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 
@@ -242,7 +243,10 @@ for (const storeName of STORE_NAMES) {
 
     it("fails instead of reporting a bucket as foreign when its record cannot be read", async () => {
       await createBucket("flaky");
-      actionFor = ({ url }) => (url.includes("flaky") ? "refuse" : "pass");
+      // Garage's records are read by the bucket's ID.
+      const id =
+        store.admin === undefined ? "flaky" : (await new GarageAdmin(store.admin).bucket("flaky")).id;
+      actionFor = ({ url }) => (url.includes(id) ? "refuse" : "pass");
       const { code, out, err } = await runInventory([], { environment });
       assert.deepEqual([code, out], [3, ""]);
       assert.match(err, /Cannot list the buckets: the store returned 500/);

@@ -14,35 +14,12 @@ export const garage: StoreRecipe = {
   product: "Garage",
   backend: "garage",
   ports: 4,
-  async start({
-    folder,
-    ports: [s3Port = 0, rpcPort = 0, adminPort = 0, webPort = 0],
-    access,
-    start,
-    report,
-  }) {
+  async start({ folder, ports, access, start, report }) {
+    const [adminPort = 0, webPort = 0] = ports.slice(2);
     const { path, version } = await provideTool("garage", { report });
     const admin = { endpoint: `http://127.0.0.1:${adminPort}`, token: randomBytes(24).toString("hex") };
     const config = join(folder, "garage.toml");
-    const lines = [
-      `metadata_dir = ${JSON.stringify(join(folder, "meta"))}`,
-      `data_dir = ${JSON.stringify(join(folder, "data"))}`,
-      `db_engine = "sqlite"`,
-      `replication_factor = 1`,
-      `rpc_bind_addr = "127.0.0.1:${rpcPort}"`,
-      `rpc_public_addr = "127.0.0.1:${rpcPort}"`,
-      `rpc_secret = "${randomBytes(32).toString("hex")}"`,
-      `[s3_api]`,
-      `s3_region = "${REGION}"`,
-      `api_bind_addr = "127.0.0.1:${s3Port}"`,
-      `[s3_web]`,
-      `bind_addr = "127.0.0.1:${webPort}"`,
-      `root_domain = ".localhost"`,
-      `[admin]`,
-      `api_bind_addr = "127.0.0.1:${adminPort}"`,
-      `admin_token = "${admin.token}"`,
-    ];
-    await writeFile(config, lines.join("\n"));
+    await writeFile(config, garageConfig({ folder, ports, adminToken: admin.token }));
     const nodes = async () =>
       (await garageCall<{ nodes: { id: string }[] }>(admin, "GetClusterStatus")).nodes;
     await start({
@@ -69,6 +46,46 @@ export const garage: StoreRecipe = {
     };
   },
 };
+
+/** The settings of one node. */
+export interface GarageNode {
+  readonly folder: string;
+  /** For the S3 API, RPC, the admin API and websites. */
+  readonly ports: readonly number[];
+  readonly adminToken: string;
+  /** The nodes of a cluster share it. @default a random one */
+  readonly rpcSecret?: string;
+  /** @default 1 */
+  readonly copies?: number;
+}
+
+/** The text of `garage.toml`. */
+export function garageConfig({
+  folder,
+  ports: [s3Port = 0, rpcPort = 0, adminPort = 0, webPort = 0],
+  adminToken,
+  rpcSecret = randomBytes(32).toString("hex"),
+  copies = 1,
+}: GarageNode): string {
+  return [
+    `metadata_dir = ${JSON.stringify(join(folder, "meta"))}`,
+    `data_dir = ${JSON.stringify(join(folder, "data"))}`,
+    `db_engine = "sqlite"`,
+    `replication_factor = ${copies}`,
+    `rpc_bind_addr = "127.0.0.1:${rpcPort}"`,
+    `rpc_public_addr = "127.0.0.1:${rpcPort}"`,
+    `rpc_secret = "${rpcSecret}"`,
+    `[s3_api]`,
+    `s3_region = "${REGION}"`,
+    `api_bind_addr = "127.0.0.1:${s3Port}"`,
+    `[s3_web]`,
+    `bind_addr = "127.0.0.1:${webPort}"`,
+    `root_domain = ".localhost"`,
+    `[admin]`,
+    `api_bind_addr = "127.0.0.1:${adminPort}"`,
+    `admin_token = "${adminToken}"`,
+  ].join("\n");
+}
 
 /**
  * Calls Garage's admin API.

@@ -1,8 +1,8 @@
-import { DriverError } from "../../../common/driver-error";
+import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import type { AccessKey } from "../../core/backend";
-import { unlessGone } from "../../core/store-error";
+import { kindOf, rejectionReason, unlessGone } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
-import { type AdminApi, list, member, members, stringMember } from "../admin-api";
+import { type AdminApi, type AdminRequest, list, member, members, stringMember } from "../admin-api";
 import { decodeRecord, encodeRecord } from "../record-text";
 
 /** A Garage key. Garage has no users or tags, so the driver names its keys `<label> <record>`. */
@@ -12,15 +12,27 @@ export interface GarageKey {
   readonly record: Tags;
   /** The ID of the bucket that the driver has begun to delete. It ends the name, as `deleting:<ID>`. */
   readonly deleting: string | undefined;
+  /** The account has a newer key, and the driver has begun to delete this one. The name then ends with `replaced`. */
+  readonly isReplaced: boolean;
 }
 
 /** A bucket and the keys that have access to it. */
 export interface GarageBucket {
   readonly id: string;
-  readonly globalAliases: readonly unknown[];
+  readonly globalAliases: readonly string[];
   readonly keys: readonly GarageKey[];
   readonly quotas: unknown;
   readonly unfinishedUploads: unknown;
+}
+
+/** An entry of ListBuckets. */
+export interface ListedBucket {
+  readonly id: string;
+  /** In milliseconds, by the clock of a Garage node. */
+  readonly created: number;
+  readonly globalAliases: readonly string[];
+  /** The names that only one key can use. */
+  readonly localAliases: readonly { readonly keyId: string; readonly alias: string }[];
 }
 
 /** ListKeys and ListBuckets have no paging and return at most this many entries. */
@@ -29,12 +41,18 @@ export const MAX_LISTED = 10_000;
 /** Every resource stores them in its state. */
 const MAX_NODE_IDS = 8;
 
-/** Garage's admin API v2. */
+/** Every valid token may send this request, whatever its scope. */
+const TOKEN_INFO: AdminRequest = { method: "GET", path: "/v2/GetCurrentAdminTokenInfo" };
+
+/**
+ * Garage's admin API v2. A node stores each write before it knows whether enough other nodes have it, and most calls
+ * make several writes. A call that fails may therefore have taken effect, wholly or in part.
+ */
 export class GarageApi {
   constructor(private readonly api: AdminApi) {}
 
   post(name: string, query: Record<string, string>, body?: object): Promise<unknown> {
-    return this.api.call({ method: "POST", path: `/v2/${name}`, query, body: body && JSON.stringify(body) });
+    return this.#call({ method: "POST", path: `/v2/${name}`, query, body: body && JSON.stringify(body) });
   }
 
   async bucket(globalAlias: string): Promise<GarageBucket> {
@@ -43,6 +61,44 @@ export class GarageApi {
 
   async bucketWithId(id: string): Promise<GarageBucket> {
     return toBucket(await this.#get("GetBucketInfo", { id }));
+  }
+
+  async buckets(): Promise<ListedBucket[]> {
+    return list(await this.#get("ListBuckets", {})).map((bucket) => ({
+      id: stringMember(bucket, "id"),
+      created: createdAt(bucket),
+      globalAliases: list(member(bucket, "globalAliases")).map(String),
+      localAliases: list(member(bucket, "localAliases")).map((local) => ({
+        keyId: stringMember(local, "accessKeyId"),
+        alias: stringMember(local, "alias"),
+      })),
+    }));
+  }
+
+  /** Returns undefined if the token's scope lacks ListBuckets, which earlier releases did not need. */
+  async bucketsIfAllowed(): Promise<ListedBucket[] | undefined> {
+    try {
+      return await this.buckets();
+    } catch (error) {
+      if (kindOf(error) !== "permission-denied") throw error;
+      return undefined;
+    }
+  }
+
+  /** Adds rights, and removes none. */
+  async allow(bucketId: string, accessKeyId: string, permissions: unknown): Promise<void> {
+    await this.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions });
+  }
+
+  /** Whether the token's scope has an operation. False if this version of Garage does not report the scope. */
+  async mayCall(operation: string): Promise<boolean> {
+    try {
+      const scope = list(member(await this.api.call(TOKEN_INFO), "scope"));
+      return scope.includes("*") || scope.includes(operation);
+    } catch (error) {
+      if (isDenied(error) || rejectionReason(error) !== undefined) return false;
+      throw error;
+    }
   }
 
   /** The IDs of some nodes, shortened as Garage prints them. A cluster has no ID of its own. */
@@ -54,9 +110,14 @@ export class GarageApi {
       .slice(0, MAX_NODE_IDS);
   }
 
+  /** Every key, up to {@link MAX_LISTED}. */
+  async listKeys(): Promise<readonly unknown[]> {
+    return list(await this.#get("ListKeys", {}));
+  }
+
   /** All keys with a label. Key names are not unique. */
   async keys(label: string): Promise<GarageKey[]> {
-    const all = list(await this.#get("ListKeys", {}));
+    const all = await this.listKeys();
     if (all.length >= MAX_LISTED) {
       throw new DriverError(
         "failed-precondition",
@@ -71,16 +132,20 @@ export class GarageApi {
   }
 
   /** Also removes the mark of {@link markDeleting}. */
-  async setRecord({ id, label }: GarageKey, record: Tags): Promise<void> {
+  async setRecord({ id, label }: Pick<GarageKey, "id" | "label">, record: Tags): Promise<void> {
     await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)}` });
   }
 
-  async markDeleting({ id, label, record }: GarageKey, bucketId: string): Promise<void> {
-    await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)} deleting:${bucketId}` });
+  markDeleting(key: GarageKey, bucketId: string): Promise<void> {
+    return this.#mark(key, `deleting:${bucketId}`);
   }
 
-  async accessKey(id: string): Promise<AccessKey> {
-    return toAccessKey(await this.keyInfo(id, true));
+  markReplaced(key: GarageKey): Promise<void> {
+    return this.#mark(key, "replaced");
+  }
+
+  async #mark({ id, label, record }: GarageKey, mark: string): Promise<void> {
+    await this.post("UpdateKey", { id }, { name: `${label} ${encodeRecord(record)} ${mark}` });
   }
 
   keyInfo(id: string, showsSecret = false): Promise<unknown> {
@@ -97,8 +162,53 @@ export class GarageApi {
   }
 
   #get(name: string, query: Record<string, string>): Promise<unknown> {
-    return this.api.call({ method: "GET", path: `/v2/${name}`, query });
+    return this.#call({ method: "GET", path: `/v2/${name}`, query });
   }
+
+  async #call(request: AdminRequest): Promise<unknown> {
+    try {
+      return await this.api.call(request);
+    } catch (error) {
+      throw isDenied(error) ? await this.#explainDenial(request, error) : error;
+    }
+  }
+
+  /** Garage responds with "Invalid bearer token" both to an invalid token and to one whose scope lacks the operation. */
+  async #explainDenial({ path }: AdminRequest, denial: Error): Promise<Error> {
+    const garage = `Garage at ${this.api.endpoint}`;
+    const explained = (kind: ErrorKind, text: string) => new DriverError(kind, text, { cause: denial });
+    if (denial.message.includes("token must be provided")) {
+      return explained(
+        "failed-precondition",
+        `${garage} received no admin token; make the proxy in front of it pass on the Authorization header`,
+      );
+    }
+    const operation = path.replace("/v2/", "");
+    try {
+      await this.api.call(TOKEN_INFO);
+    } catch (error) {
+      if (!isDenied(error)) return denial;
+      return explained(
+        "unauthenticated",
+        `Garage rejects the admin token, which is wrong, expired or deleted (${operation} at ${this.api.endpoint}); ` +
+          "check the driver's credentials",
+      );
+    }
+    return explained(
+      "permission-denied",
+      `${garage} denies the request, because the scope of the admin token lacks ${operation}`,
+    );
+  }
+}
+
+function isDenied(error: unknown): error is Error {
+  return error instanceof Error && error.name === "AccessDenied";
+}
+
+/** When a bucket or a key was created, in milliseconds. A key from before Garage 2 has no date, and counts as oldest. */
+export function createdAt(info: unknown): number {
+  const created = member(info, "created");
+  return typeof created === "string" ? Date.parse(created) : 0;
 }
 
 /** The first word of a key's name. */
@@ -113,7 +223,7 @@ function toBucket(info: unknown): GarageBucket {
   );
   return {
     id: stringMember(info, "id"),
-    globalAliases: list(member(info, "globalAliases")),
+    globalAliases: list(member(info, "globalAliases")).map(String),
     keys: keys.map((key) => toKey(key, "accessKeyId")),
     quotas: member(info, "quotas"),
     unfinishedUploads: member(info, "unfinishedUploads"),
@@ -127,9 +237,10 @@ function toKey(key: unknown, idMember: string): GarageKey {
     label: labelOf(key),
     record: decodeRecord(name),
     deleting: / deleting:([\da-f]{64})$/.exec(name)?.[1],
+    isReplaced: name.endsWith(" replaced"),
   };
 }
 
-function toAccessKey(key: unknown): AccessKey {
+export function toAccessKey(key: unknown): AccessKey {
   return { id: stringMember(key, "accessKeyId"), secret: stringMember(key, "secretAccessKey") };
 }

@@ -1,14 +1,15 @@
 import type { RightsParameter } from "../../../../provider/contracts/extension/key-rights";
 import { tryParseRecord } from "../../../../provider/util/values";
 import { DriverError } from "../../../common/driver-error";
-import type { Backend, UserStore } from "../../core/backend";
-import { TAG } from "../../core/tags";
-import { type AdminApi, list, member } from "../admin-api";
+import type { Backend } from "../../core/backend";
+import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { GarageApi } from "./api";
 import { GarageBuckets } from "./buckets";
+import { GarageCreates } from "./creates";
 import { garageListing } from "./listing";
-import { compareRights, createsBuckets, excessOf } from "./rights";
+import { OwnershipKeys } from "./ownership";
+import { garageUsers } from "./users";
 
 const MISSING_RIGHTS: Record<RightsParameter, string> = {
   prefix: "a Garage key always covers a whole bucket",
@@ -21,12 +22,13 @@ const MISSING_RIGHTS: Record<RightsParameter, string> = {
 /** Garage 2, through its admin API. */
 export function garageBackend(context: BackendContext, admin: AdminApi): Backend {
   const api = new GarageApi(admin);
-  const buckets = new GarageBuckets(api, context);
+  const keys = new OwnershipKeys(api, context.driver);
+  const creates = new GarageCreates(api, keys);
   return {
-    buckets,
-    intents: buckets,
-    users: garageUsers(api),
-    listing: garageListing(admin),
+    buckets: new GarageBuckets(api, keys, creates, context),
+    intents: creates,
+    users: garageUsers(api, context.store),
+    listing: garageListing(api),
     product: "Garage",
     unsupported: {
       versioning: "Garage has no versioning",
@@ -82,89 +84,4 @@ export async function validateGarage(admin: AdminApi, s3: AdminApi, region: stri
     throw invalid(
       `Garage at ${s3.endpoint} has region "${actual}", not "${region}"; set AWS_REGION=${actual}`,
     );
-}
-
-/** An account is a key labelled with the user name. Nothing is stored until the key is issued. */
-function garageUsers(api: GarageApi): UserStore {
-  const ownKeys = async (user: string) => (await api.keys(user)).filter(({ record }) => TAG.driver in record);
-  return {
-    async recordOf(user) {
-      const records = (await api.keys(user)).map(({ record }) => record);
-      return records.find((record) => TAG.driver in record) ?? records[0];
-    },
-    create: () => Promise.resolve(true),
-    setRecord: () => Promise.resolve(),
-    async issueKey(user, { bucket, mode, record, isNew }) {
-      const { id: bucketId } = await api.bucket(bucket);
-      const earlier = isNew ? [] : await ownKeys(user);
-      const key = await api.createKey(user, record);
-      const permissions = { read: mode !== "wo", write: mode !== "ro", owner: false };
-      await api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions });
-      await api.deleteKeys(earlier);
-      return key;
-    },
-    async setPermissions(user, permissions) {
-      const wanted = new Map<string, { read: boolean; write: boolean }>();
-      for (const { bucket, mode } of permissions) {
-        wanted.set((await api.bucket(bucket)).id, { read: mode !== "wo", write: mode !== "ro" });
-      }
-      for (const { id: accessKeyId } of await ownKeys(user)) {
-        // AllowBucketKey only adds permissions, and DenyBucketKey only removes them.
-        for (const bucketId of await api.bucketIds(accessKeyId)) {
-          const { read = false, write = false } = wanted.get(bucketId) ?? {};
-          await api.post(
-            "DenyBucketKey",
-            {},
-            { bucketId, accessKeyId, permissions: { read: !read, write: !write, owner: true } },
-          );
-        }
-        for (const [bucketId, allowed] of wanted) {
-          await api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: allowed });
-        }
-      }
-    },
-    // Garage cannot change a secret, and the driver has no S3 key with which it could confirm a rejection.
-    async inspect(user, permissions, { id, secret }) {
-      const keys = await ownKeys(user);
-      const own = keys.find((key) => key.id === id) ?? keys[0];
-      if (own === undefined) return undefined;
-      const info = await api.keyInfo(own.id, true);
-      const state = member(info, "secretAccessKey") === secret ? "works" : "dead";
-      return {
-        key: member(info, "expired") === true ? "disabled" : state,
-        rights: compareRights(info, permissions),
-      };
-    },
-    async narrow(user, permissions) {
-      for (const { id: accessKeyId } of await ownKeys(user)) {
-        const info = await api.keyInfo(accessKeyId);
-        for (const { bucketId, rights } of excessOf(info, permissions)) {
-          const denied = Object.fromEntries(rights.map((right) => [right, true]));
-          await api.post("DenyBucketKey", {}, { bucketId, accessKeyId, permissions: denied });
-        }
-        if (createsBuckets(info))
-          await api.post("UpdateKey", { id: accessKeyId }, { deny: { createBucket: true } });
-      }
-    },
-    async resetKey(user) {
-      const earlier = await ownKeys(user);
-      const infos = await Promise.all(earlier.map(({ id }) => api.keyInfo(id)));
-      // An interrupted reset leaves a later key that may lack its rights.
-      const [info] = infos.sort((one, other) =>
-        String(member(one, "created")).localeCompare(String(member(other, "created"))),
-      );
-      if (earlier[0] === undefined) throw new DriverError("not-found", "the store has no such key");
-      const key = await api.createKey(user, earlier[0].record);
-      const expiration = member(info, "expiration");
-      if (typeof expiration === "string") await api.post("UpdateKey", { id: key.id }, { expiration });
-      for (const bucket of list(member(info, "buckets"))) {
-        const [bucketId, permissions] = [member(bucket, "id"), member(bucket, "permissions")];
-        await api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions });
-      }
-      await api.deleteKeys(earlier);
-      return key;
-    },
-    remove: async (user) => api.deleteKeys(await ownKeys(user)),
-    removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
-  };
 }

@@ -1,95 +1,107 @@
-import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
-import type { AccessKey, BucketStore, CreateIntents, Remnant } from "../../core/backend";
-import { connectStore } from "../../core/store";
-import { rejectionReason, unlessGone } from "../../core/store-error";
+import { quote } from "../../../common/text";
+import type { BucketStore, Remnant } from "../../core/backend";
+import { kindOf, reasonOf, unlessGone } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import type { BackendContext } from "../context";
-import type { GarageApi, GarageBucket, GarageKey } from "./api";
-
-const FULL_ACCESS = { read: true, write: true, owner: true };
+import { type GarageApi, type GarageBucket, type GarageKey, toAccessKey } from "./api";
+import type { GarageCreates } from "./creates";
+import {
+  FULL_ACCESS,
+  type OwnedBucket,
+  type OwnershipKeys,
+  labelFor,
+  obstacleTo,
+  ownershipKey,
+  ownershipKeys,
+  recordedName,
+} from "./ownership";
+import { heldBuckets } from "./rights";
+import { withKey } from "./s3-client";
 
 /**
- * Each bucket has an ownership key whose name holds the record. The key is created first, as the intent, and the request that
- * creates the bucket attaches it. It also signs the driver's S3 requests, so the driver needs no S3 credentials of its own.
+ * Each bucket has an ownership key whose name holds the record. The key also signs the driver's S3 requests, so the
+ * driver needs no S3 credentials of its own. Every alias shows the record, but only the recorded name can change or
+ * delete the bucket as its owner.
  */
-export class GarageBuckets implements BucketStore, CreateIntents {
-  /** The ownership keys between {@link write} and {@link create}, by bucket. */
-  readonly #pending = new Map<string, Pick<GarageKey, "id" | "record">>();
-
+export class GarageBuckets implements BucketStore {
   constructor(
     private readonly api: GarageApi,
+    private readonly keys: OwnershipKeys,
+    private readonly creates: GarageCreates,
     private readonly context: BackendContext,
   ) {}
 
-  recordOf(name: string): Promise<Tags | undefined> {
-    return unlessGone(this.#attachedKey(name).then((key) => key?.record ?? {}));
+  async recordOf(name: string): Promise<Tags | undefined> {
+    const bucket = await this.keys.locate(name);
+    return bucket && (ownershipKey(bucket, name)?.record ?? {});
   }
 
   recordBeforeCreate(name: string): Promise<Tags | undefined> {
-    return this.recordOf(name);
+    return this.creates.recordBeforeCreate(name);
   }
 
-  async create(name: string): Promise<void> {
-    const key = this.#pending.get(name);
-    this.#pending.delete(name);
-    const createWith = (accessKeyId: string | undefined) =>
-      this.api.post(
-        "CreateBucket",
-        {},
-        { globalAlias: name, localAlias: { accessKeyId, alias: name, allow: FULL_ACCESS } },
-      );
-    try {
-      await createWith(key?.id).catch(async (error: unknown) => {
-        if (key === undefined || rejectionReason(error)?.includes("Local alias already exists") !== true)
-          throw error;
-        // The key of a bucket that was deleted in Garage keeps its alias for that bucket.
-        await this.drop(name);
-        await createWith((await this.api.createKey(label(name), key.record)).id);
-      });
-    } catch (error) {
-      // Garage has no specific error code for an invalid name.
-      const reason = rejectionReason(error);
-      throw reason === undefined ? error : new DriverError("invalid-argument", reason, { cause: error });
-    }
+  create(name: string): Promise<void> {
+    return this.creates.create(name);
   }
 
+  aliasesOf(name: string): Promise<string[]> {
+    return this.keys.aliasesOf(name);
+  }
+
+  explainAbsence(name: string): Promise<string | undefined> {
+    return this.keys.explainAbsence(name);
+  }
+
+  /** Writes even an equal record, because a write that failed may have reached only the node that responds. */
   async setRecord(name: string, record: Tags): Promise<void> {
-    const key = await this.#requireKey(name);
-    if (!isDeepStrictEqual(key.record, record)) await this.api.setRecord(key, record);
+    await this.api.setRecord(recordedKey(name, await this.#require(name)), record);
   }
 
   async adopt(name: string, record: Tags): Promise<void> {
-    if ((await this.#attachedKey(name)) !== undefined) return this.setRecord(name, record);
-    // A key of an interrupted attempt stays without access until the bucket is deleted.
-    const { id: accessKeyId } = await this.api.createKey(label(name), record);
-    const { id: bucketId } = await this.api.bucket(name);
-    await this.api.post("AllowBucketKey", {}, { bucketId, accessKeyId, permissions: FULL_ACCESS });
+    const bucket = await this.#require(name);
+    const label = labelFor(name);
+    const attached = ownershipKey(bucket, name);
+    if (
+      attached !== undefined &&
+      attached.label !== label &&
+      bucket.globalAliases.includes(recordedName(attached))
+    ) {
+      throw new DriverError(
+        "failed-precondition",
+        `it is an alias of bucket ${quote(recordedName(attached))}; take ownership under that name`,
+      );
+    }
+    const key = attached ?? (await this.#unusedKey(name, record));
+    if (key !== undefined) await this.api.setRecord({ id: key.id, label }, record);
+    const { id } = key ?? (await this.api.createKey(label, record));
+    // A failed attempt may have attached the key without giving it access.
+    await this.api.allow(bucket.id, id, FULL_ACCESS);
   }
 
-  /**
-   * Garage removes the rights of all keys, then the aliases, then the bucket. It can stop after any of these writes, so
-   * the ownership key first records the bucket's ID.
-   */
+  /** The key that a failed transfer has left. */
+  async #unusedKey(name: string, record: Tags): Promise<GarageKey | undefined> {
+    for (const key of await this.keys.keysOf(name)) {
+      if (key.record[TAG.owner] === record[TAG.owner] && (await this.keys.bucketsOf(key)).length === 0)
+        return key;
+    }
+    return undefined;
+  }
+
   async delete(name: string): Promise<void> {
-    const bucket = await this.api.bucket(name);
-    await this.api.markDeleting(required(name, ownershipKey(name, bucket)), bucket.id);
-    await this.api.post("DeleteBucket", { id: bucket.id });
+    const bucket = await this.#require(name);
+    await this.keys.deleteBucket(soleKey(name, bucket), bucket.id);
   }
 
   async remnantsOf(name: string): Promise<Remnant[]> {
-    const remnants: Remnant[] = [];
-    for (const key of await this.#ownKeys(name)) {
-      // No resource owns a released bucket, so it may have been renamed to free its name.
-      if (key.deleting === undefined && key.record[TAG.policy] === "Released") continue;
-      for (const bucket of await this.#bucketsOf(key))
-        remnants.push({ record: key.record, delete: () => this.#finishDelete(name, key, bucket) });
-    }
-    return remnants;
+    return (await this.keys.recordedAs(name)).map((owned) => ({
+      record: owned.key.record,
+      delete: () => this.#deleteRemnant(name, owned),
+    }));
   }
 
-  async #finishDelete(name: string, key: GarageKey, bucket: GarageBucket): Promise<void> {
+  async #deleteRemnant(name: string, { key, bucket }: OwnedBucket): Promise<void> {
     const { id } = bucket;
     const kept = (reason: string) =>
       new DriverError(
@@ -99,7 +111,7 @@ export class GarageBuckets implements BucketStore, CreateIntents {
       );
     const obstacle = obstacleTo(name, key, bucket);
     if (obstacle !== undefined) throw kept(obstacle);
-    await unlessGone(this.api.post("DeleteBucket", { id })).catch((error: unknown) => {
+    await unlessGone(this.keys.deleteBucket(key, id)).catch((error: unknown) => {
       throw error instanceof Error && error.name === "BucketNotEmpty" ? kept("it is not empty") : error;
     });
     if ((await unlessGone(this.api.bucketWithId(id))) !== undefined)
@@ -111,103 +123,66 @@ export class GarageBuckets implements BucketStore, CreateIntents {
     task: (s3: S3Client) => Promise<T>,
     { allowForeign = false } = {},
   ): Promise<T> {
-    const attached = await (allowForeign ? this.#attachedKey(name) : this.#requireKey(name));
-    if (attached !== undefined) return this.#withKey(await this.api.accessKey(attached.id), task);
-    // A foreign bucket has no ownership key. Deleting by label also removes the key of an interrupted call.
-    const temporary = `cosi-settings:${name}`;
+    const bucket = await this.#require(name);
+    const attached = allowForeign ? ownershipKey(bucket, name) : soleKey(name, bucket);
+    if (attached === undefined) return this.#withTemporaryKey(name, bucket.id, task);
+    const info = await this.api.keyInfo(attached.id, true);
+    // Garage stores a right on the bucket first, and then on the key. Its S3 API looks only at the key.
+    if (!heldBuckets(info).some(({ bucketId, rights }) => bucketId === bucket.id && rights.length > 0))
+      await this.api.allow(bucket.id, attached.id, FULL_ACCESS);
+    return withKey(this.context, toAccessKey(info), task);
+  }
+
+  /** A foreign bucket has no ownership key. */
+  async #withTemporaryKey<T>(name: string, bucketId: string, task: (s3: S3Client) => Promise<T>): Promise<T> {
+    const label = `cosi-settings:${name}`;
     try {
-      const key = await this.api.createKey(temporary, { [TAG.driver]: this.context.driver });
-      const { id: bucketId } = await this.api.bucket(name);
-      await this.api.post("AllowBucketKey", {}, { bucketId, accessKeyId: key.id, permissions: FULL_ACCESS });
-      return await this.#withKey(key, task);
+      const key = await this.api.createKey(label, { [TAG.driver]: this.context.driver });
+      await this.api.allow(bucketId, key.id, FULL_ACCESS);
+      return await withKey(this.context, key, task);
     } finally {
-      await this.api.deleteKeys(await this.api.keys(temporary));
+      await this.#deleteTemporaryKeys(label);
     }
   }
 
-  async #withKey<T>({ id, secret }: AccessKey, task: (s3: S3Client) => Promise<T>): Promise<T> {
-    const { config, log } = this.context;
-    const { s3 } = connectStore(
-      { ...config, credentials: { accessKeyId: id, secretAccessKey: secret } },
-      log,
-    );
-    try {
-      return await task(s3);
-    } finally {
-      s3.destroy();
-    }
+  /** Deleting by label also removes the key of an interrupted call, and one whose creation was reported as failed. */
+  async #deleteTemporaryKeys(label: string): Promise<void> {
+    const keys = await this.api.keys(label);
+    await this.api.deleteKeys(keys).catch((error: unknown) => {
+      throw new DriverError(
+        kindOf(error),
+        `${reasonOf(error)}; the temporary key "${label}" may remain until the bucket's settings are next read or written`,
+        { cause: error },
+      );
+    });
   }
 
-  async write(name: string, record: Tags): Promise<boolean> {
-    // A key with another record may belong to a concurrent create, so it is not reused.
-    const earlier = (await this.#ownKeys(name)).find((key) => isDeepStrictEqual(key.record, record));
-    const { id } = earlier ?? (await this.api.createKey(label(name), record));
-    this.#pending.set(name, { id, record });
-    return earlier !== undefined;
-  }
-
-  /** A bucket never exists without its record, so no intent can identify one. */
-  read(): Promise<undefined> {
-    return Promise.resolve(undefined);
-  }
-
-  /** The key remains as the bucket's record. */
-  complete(): Promise<void> {
-    return Promise.resolve();
-  }
-
-  /** Keeps the key of every bucket that exists, under whichever name. */
-  async drop(name: string): Promise<void> {
-    for (const key of await this.#ownKeys(name)) {
-      if ((await this.#bucketsOf(key)).length === 0) await this.api.deleteKeys([key]);
-    }
-  }
-
-  /** The existing buckets whose record an ownership key holds. Normally, there is at most one. */
-  async #bucketsOf({ id, deleting }: GarageKey): Promise<GarageBucket[]> {
-    const ids = deleting === undefined ? await unlessGone(this.api.bucketIds(id)) : [deleting];
-    const buckets = await Promise.all((ids ?? []).map((each) => unlessGone(this.api.bucketWithId(each))));
-    return buckets.filter((bucket) => bucket !== undefined);
-  }
-
-  async #ownKeys(name: string): Promise<GarageKey[]> {
-    return (await this.api.keys(label(name))).filter(
-      ({ record }) => record[TAG.driver] === this.context.driver,
-    );
-  }
-
-  async #attachedKey(name: string): Promise<GarageKey | undefined> {
-    return ownershipKey(name, await this.api.bucket(name));
-  }
-
-  async #requireKey(name: string): Promise<GarageKey> {
-    return required(name, await this.#attachedKey(name));
+  async #require(name: string): Promise<GarageBucket> {
+    const bucket = await this.keys.locate(name);
+    if (bucket !== undefined) return bucket;
+    throw new DriverError("not-found", "the store has no such bucket");
   }
 }
 
-function label(bucket: string): string {
-  return `cosi-bucket:${bucket}`;
-}
-
-function ownershipKey(name: string, { keys }: GarageBucket): GarageKey | undefined {
-  return keys.find((key) => key.label === label(name));
-}
-
-function required(name: string, key: GarageKey | undefined): GarageKey {
-  if (key !== undefined) return key;
+function recordedKey(name: string, bucket: GarageBucket): GarageKey {
+  const key = ownershipKey(bucket, name);
+  if (key !== undefined && recordedName(key) === name) return key;
   throw new DriverError(
     "failed-precondition",
-    `its ownership key "${label(name)}" was removed; manage the bucket in Garage`,
+    key === undefined
+      ? `its ownership key "${labelFor(name)}" was removed; manage the bucket in Garage`
+      : `it is an alias of Garage's bucket ${bucket.id}, which is ${quote(recordedName(key))}; use that name`,
   );
 }
 
-/** Returns undefined only for a bucket that is as an interrupted delete left it. Garage itself rejects one with objects. */
-function obstacleTo(name: string, key: GarageKey, bucket: GarageBucket): string | undefined {
-  const { id, globalAliases, keys, unfinishedUploads } = bucket;
-  // Garage removes an alias only after all rights.
-  if (key.deleting !== id || (globalAliases.length === 0 && keys.length > 0))
-    return "its aliases or keys were changed in Garage";
-  const others = globalAliases.filter((alias) => alias !== name);
-  if (others.length > 0) return `it has the alias ${others.join(", ")}`;
-  return unfinishedUploads === 0 ? undefined : "it has unfinished uploads";
+/** The key with which the bucket may be emptied or deleted. */
+function soleKey(name: string, bucket: GarageBucket): GarageKey {
+  const key = recordedKey(name, bucket);
+  const other = ownershipKeys(bucket).find(({ label }) => label !== key.label);
+  if (other === undefined) return key;
+  throw new DriverError(
+    "failed-precondition",
+    `Garage's bucket ${bucket.id} also has an owner under the name ${quote(recordedName(other))}; retain the bucket, ` +
+      `or delete the ownership key ${other.id} if nobody uses that name`,
+  );
 }

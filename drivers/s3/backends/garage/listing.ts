@@ -1,29 +1,49 @@
-import type { ListedEntry, ListedPage, Listing } from "../../core/listing";
+import type { AliasedBucket, ListedEntry, ListedPage, Listing } from "../../core/listing";
+import { unlessGone } from "../../core/store-error";
 import { TAG } from "../../core/tags";
-import { type AdminApi, list, member, stringMember } from "../admin-api";
+import { stringMember } from "../admin-api";
 import { decodeRecord } from "../record-text";
-import { MAX_LISTED, labelOf } from "./api";
+import { type GarageApi, type ListedBucket, MAX_LISTED, labelOf } from "./api";
+import { ownershipKey, recordedName } from "./ownership";
 
-/** Lists buckets by their global aliases, and keys as users. */
-export function garageListing(api: AdminApi): Listing {
-  async function* page(call: string, entriesOf: (item: unknown) => ListedEntry[]): AsyncIterable<ListedPage> {
-    const items = list(await api.call({ method: "GET", path: `/v2/${call}` }));
-    yield {
-      entries: items.flatMap(entriesOf),
-      incomplete: items.length >= MAX_LISTED ? `Garage lists at most ${MAX_LISTED}` : undefined,
+/** Lists each bucket once, whatever its aliases, and keys as users. */
+export function garageListing(api: GarageApi): Listing {
+  async function read({ id, localAliases }: ListedBucket): Promise<AliasedBucket | undefined> {
+    const bucket = await unlessGone(api.bucketWithId(id));
+    if (bucket === undefined) return undefined;
+    const { globalAliases } = bucket;
+    const key = ownershipKey(bucket);
+    const name = (key && recordedName(key)) ?? globalAliases[0] ?? localAliases[0]?.alias ?? id;
+    const aliases = globalAliases.filter((alias) => alias !== name);
+    return {
+      name,
+      record: key?.record ?? {},
+      ...(aliases.length > 0 && { aliases }),
+      ...(!globalAliases.includes(name) && { id }),
     };
   }
   return {
-    buckets: () =>
-      page("ListBuckets", (bucket) => {
-        const aliases = list(member(bucket, "globalAliases")).map((alias) => ({ name: String(alias) }));
-        return aliases.length > 0 ? aliases : [{ name: stringMember(bucket, "id"), record: {} }];
-      }),
-    users: () =>
-      page("ListKeys", (key) => {
-        const name = stringMember(key, "name");
-        const record = decodeRecord(name);
-        return [{ name: TAG.driver in record ? labelOf(key) : name || stringMember(key, "id"), record }];
-      }),
+    async *buckets() {
+      const buckets = await api.buckets();
+      yield pageOf(
+        buckets.map((bucket) => ({ name: bucket.globalAliases[0] ?? bucket.id, read: () => read(bucket) })),
+      );
+    },
+    async *users() {
+      yield pageOf((await api.listKeys()).map(userOf));
+    },
+  };
+}
+
+function userOf(key: unknown): ListedEntry {
+  const name = stringMember(key, "name");
+  const record = decodeRecord(name);
+  return { name: TAG.driver in record ? labelOf(key) : name || stringMember(key, "id"), record };
+}
+
+function pageOf(entries: readonly ListedEntry[]): ListedPage {
+  return {
+    entries,
+    incomplete: entries.length >= MAX_LISTED ? `Garage lists at most ${MAX_LISTED}` : undefined,
   };
 }

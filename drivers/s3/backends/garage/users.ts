@@ -1,0 +1,120 @@
+import type { Inspection } from "../../../common/account-service";
+import { DriverError } from "../../../common/driver-error";
+import type { AccessKey, Permission, UserStore } from "../../core/backend";
+import { tryKey } from "../../core/key-probe";
+import type { Store } from "../../core/store";
+import { TAG } from "../../core/tags";
+import { list, member, stringMember } from "../admin-api";
+import { type GarageApi, type GarageKey, createdAt } from "./api";
+import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
+
+/**
+ * An account is a key labelled with the user name. Nothing is stored until the key is issued. A failed call can leave
+ * further keys with that label, so each grant, reset and revoke deletes all of them.
+ */
+export function garageUsers(api: GarageApi, store: Store): UserStore {
+  const ownKeys = async (user: string) => (await api.keys(user)).filter(({ record }) => TAG.driver in record);
+  return {
+    async recordOf(user) {
+      const records = (await api.keys(user)).map(({ record }) => record);
+      return records.find((record) => TAG.driver in record) ?? records[0];
+    },
+    create: () => Promise.resolve(true),
+    setRecord: () => Promise.resolve(),
+    async issueKey(user, { bucket, mode, record, isNew }) {
+      const { id: bucketId } = await api.bucket(bucket);
+      const earlier = isNew ? [] : await ownKeys(user);
+      const key = await api.createKey(user, record);
+      await api.allow(bucketId, key.id, asFlags(rightsOf({ mode })));
+      await api.deleteKeys(earlier);
+      return key;
+    },
+    async setPermissions(user, permissions) {
+      // Two of the names may be aliases of one bucket.
+      const wanted = new Map<string, string[]>();
+      for (const permission of permissions) {
+        const { id } = await api.bucket(permission.bucket);
+        wanted.set(id, [...(wanted.get(id) ?? []), ...rightsOf(permission)]);
+      }
+      for (const { id: accessKeyId } of await ownKeys(user)) {
+        // AllowBucketKey only adds permissions, and DenyBucketKey only removes them.
+        for (const bucketId of await api.bucketIds(accessKeyId)) {
+          const denied = ["read", "write", "owner"].filter((right) => !wanted.get(bucketId)?.includes(right));
+          await api.post("DenyBucketKey", {}, { bucketId, accessKeyId, permissions: asFlags(denied) });
+        }
+        for (const [bucketId, rights] of wanted) await api.allow(bucketId, accessKeyId, asFlags(rights));
+      }
+    },
+    async inspect(user, permissions, key) {
+      const keys = await ownKeys(user);
+      const own =
+        keys.find(({ id, isReplaced }) => id === key.id && !isReplaced) ?? (await currentKey(api, keys));
+      if (own === undefined) return undefined;
+      const info = await api.keyInfo(own.id, true);
+      return {
+        key: await stateOf(store, info, key, permissions),
+        rights: await compareRights(api, info, permissions),
+      };
+    },
+    async narrow(user, permissions) {
+      for (const { id: accessKeyId } of await ownKeys(user)) {
+        const info = await api.keyInfo(accessKeyId);
+        for (const { bucketId, rights } of await excessOf(api, info, permissions))
+          await api.post("DenyBucketKey", {}, { bucketId, accessKeyId, permissions: asFlags(rights) });
+        if (createsBuckets(info))
+          await api.post("UpdateKey", { id: accessKeyId }, { deny: { createBucket: true } });
+      }
+    },
+    resetKey: async (user) => resetKey(api, await ownKeys(user)),
+    remove: async (user) => api.deleteKeys(await ownKeys(user)),
+    removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
+  };
+}
+
+function asFlags(rights: readonly string[]): Record<string, true> {
+  return Object.fromEntries(rights.map((right) => [right, true]));
+}
+
+/** @param info - the account's key according to the admin API. */
+async function stateOf(
+  store: Store,
+  info: unknown,
+  key: AccessKey,
+  [permission]: readonly Permission[],
+): Promise<Inspection["key"]> {
+  if (member(info, "expired") === true) return "disabled";
+  if (member(info, "secretAccessKey") !== key.secret) return "dead";
+  if (permission === undefined) return "works";
+  const result = await tryKey(store, key, permission);
+  // The admin API has confirmed the key, so an S3 address that is out of reach does not fail the check.
+  return typeof result === "string" ? result : { ...result, isPermanent: true };
+}
+
+/**
+ * The key that has the account's rights. An interrupted reset leaves a later key that may lack some of them, or an
+ * earlier one from which Garage has begun to remove them.
+ */
+async function currentKey(api: GarageApi, keys: readonly GarageKey[]): Promise<GarageKey | undefined> {
+  const candidates = keys.filter(({ isReplaced }) => !isReplaced);
+  if (candidates.length < 2) return candidates[0] ?? keys[0];
+  const dated = await Promise.all(
+    candidates.map(async (key) => ({ key, at: createdAt(await api.keyInfo(key.id)) })),
+  );
+  return dated.sort((one, other) => one.at - other.at)[0]?.key;
+}
+
+/** Garage cannot change a secret, so a new key gets the rights and the expiration of the current one. */
+async function resetKey(api: GarageApi, keys: readonly GarageKey[]): Promise<AccessKey> {
+  const current = await currentKey(api, keys);
+  if (current === undefined) throw new DriverError("not-found", "the store has no such key");
+  const info = await api.keyInfo(current.id);
+  await api.deleteKeys(keys.filter((other) => other !== current));
+  const key = await api.createKey(current.label, current.record);
+  const expiration = member(info, "expiration");
+  if (typeof expiration === "string") await api.post("UpdateKey", { id: key.id }, { expiration });
+  for (const bucket of list(member(info, "buckets")))
+    await api.allow(stringMember(bucket, "id"), key.id, member(bucket, "permissions"));
+  await api.markReplaced(current);
+  await api.deleteKeys([current]);
+  return key;
+}

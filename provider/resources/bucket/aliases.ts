@@ -1,0 +1,32 @@
+import { status } from "@grpc/grpc-js";
+import { extensionClient } from "../../contracts/extension/client";
+import { hasCode } from "../../driver/call/outcome";
+import { storeScope } from "../../driver/call/store-scope";
+import type { RunContext } from "../../run/context";
+import { isBundledS3Driver } from "../driver/capabilities";
+import { connect } from "../driver/driver-reference";
+import type { BucketOutputs } from "./state";
+import { targetOf } from "./target";
+
+/**
+ * The other IDs under which a resource can use this bucket. Aliases change in the store, so they are read when a
+ * decision depends on them, and never stored.
+ *
+ * @throws if the store does not respond, because an unknown alias may be in use.
+ */
+export async function aliasesOf(ctx: RunContext, bucket: BucketOutputs, bucketId: string): Promise<string[]> {
+  const { driver, existingBucketId } = bucket;
+  const { product } = ctx.drivers.of(driver.seed);
+  // Two resources have one bucket under different names only if one of them has adopted it.
+  const mayBeShared = existingBucketId !== undefined || ctx.buckets.hasAdopted;
+  const mayMatter = product === undefined ? mayBeShared : product === "Garage";
+  if (!mayMatter || !isBundledS3Driver(driver) || storeScope.getStore()?.isGone === true) return [];
+  try {
+    const client = extensionClient(connect(ctx, driver), targetOf(ctx, bucket, bucketId));
+    return (await client.listBucketAliases({ bucketId })).aliases;
+  } catch (error) {
+    // An older driver has no such call.
+    if (hasCode(error, status.UNIMPLEMENTED)) return [];
+    throw error;
+  }
+}
