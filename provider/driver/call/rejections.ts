@@ -65,12 +65,17 @@ export function readRejection(
       `stack, or the stack id changed, run the command again with ${acceptOwnerVariable}=${owner}.`;
     return { ...failure, errorCode: "OtherOwner", unprocessed: true, hint };
   }
-  const gone = "The one that this stack created no longer exists, and nothing was changed.";
+  // The record shows only the present owner, so a transfer looks like a bucket that was deleted and created again.
+  const gone =
+    kind === "account"
+      ? "The one that this stack created no longer exists, and nothing was changed."
+      : "It was taken over with takeOwnershipFrom, or deleted and created again. Nothing was changed.";
   if (verb === (kind === "account" ? "revoke" : "delete")) {
     scope.wasSkipped = true;
     return { ...failure, reading: { code, done: withCode("OtherOwner", `${reason}. ${gone}`) } };
   }
-  const hint = `${gone} Remove it from the program and run pulumi up. You can then add it with another name.`;
+  const orAdopt = kind === "account" ? "" : ", or adopt it if it has your data";
+  const hint = `${gone} Remove it from the program and run pulumi up. You can then add it with another name${orAdopt}.`;
   // Callers already handle a bucket that is gone. They would mistake that code for a finished revoke.
   const effective = verb === "revoke" || verb === "delete" ? code : status.NOT_FOUND;
   return { ...failure, code: effective, errorCode: "OtherOwner", reading: { code: effective }, hint };

@@ -110,13 +110,18 @@ export async function grantAccess(
   }
 }
 
-export async function requireExtensionSupport(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+/** @param advice Replaces the advice to remove the input. */
+export async function requireExtensionSupport(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  advice?: string,
+): Promise<void> {
   const needed = [
     ...(inputs.additionalBuckets === undefined ? [] : (["additionalBuckets"] as const)),
     ...enforcedRights(inputs),
     ...(requiresRoles(inputs) ? (["roles"] as const) : []),
   ];
-  await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed);
+  await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed, undefined, advice);
 }
 
 /** Replaces the account's whole list of additional buckets. The key does not change. */

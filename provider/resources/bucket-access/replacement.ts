@@ -192,6 +192,10 @@ function replacementLogin(ctx: RunContext, outputs: AccessOutputs): readonly str
   return current?.name === outputs.name ? [] : (current?.credentials?.login ?? []);
 }
 
+const adviceForStoredInput =
+  "The access has needed that since an earlier update, and was not replaced. Restore the Driver's earlier settings and " +
+  "run pulumi up. Change the Driver in a later update.";
+
 /**
  * Call before a replacement deletes the old Secret and key first. If the new grant is bound to fail, this fails now, while
  * the workloads still have a working key.
@@ -206,7 +210,10 @@ export async function requireReplaceable(
   // check is left to the grant.
   if (!containsUnknown(news.driver) && !isOtherDriver(driver, news.driver)) {
     const stored = { name, bucketId, bucketName, ...select(olds, ["objects"]) };
-    await requireExtensionSupport(ctx, { authenticationType, ...news, ...stored });
+    // In such a `diff`, the known inputs are those of the state. The program may have dropped the one that the driver
+    // lacks, but Pulumi passes the program's inputs only after the old key is gone.
+    const advice = containsUnknown(news) ? adviceForStoredInput : undefined;
+    await requireExtensionSupport(ctx, { authenticationType, ...news, ...stored }, advice);
   }
   if (objects === undefined) return;
   // OS1-006: a running COSI sidecar would stop the grant. The state has the `allowController` setting from when the access

@@ -303,6 +303,8 @@ export async function deleteAtDriver(
 ): Promise<void> {
   const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };
+  const described = () =>
+    `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint })}`;
   try {
     await connect(ctx, driver).client.deleteBucket(request, target);
     if (storeScope.getStore()?.wasSkipped === true) return;
@@ -314,12 +316,12 @@ export async function deleteAtDriver(
         `the driver returned NOT_FOUND instead of OK. The ${object} counts as deleted`,
       );
     } else if (!succeededEarlier(error)) {
+      // The error asks the user to empty the bucket. During a move, two stores have a bucket of this name.
+      if (hasCode(error, status.FAILED_PRECONDITION)) ctx.log.info(`Could not delete ${described()}.`);
       throw error;
     }
   }
-  ctx.log.info(
-    `Deleted ${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint })}.`,
-  );
+  ctx.log.info(`Deleted ${described()}.`);
 }
 
 /** Store credentials that are passed to the driver with a call. */

@@ -102,19 +102,23 @@ export function recordedUnsupported(
   );
 }
 
-/** @throws CosiError if the driver lacks a capability that is needed. */
+/**
+ * @param advice Replaces the advice to remove the input.
+ * @throws CosiError if the driver lacks a capability that is needed.
+ */
 export async function requireCapabilities(
   ctx: RunContext,
   driver: DriverReference,
   target: CallTarget,
   needed: readonly Feature[],
   address?: string,
+  advice?: string,
 ): Promise<void> {
   if (needed.length === 0) return;
   const reported = await reportedCapabilities(ctx, driver, target);
   if (describeUnsupported(driver, reported, needed) === undefined) return;
   const identity = await connect(ctx, driver).identity();
-  const problem = describeUnsupported(driver, reported, needed, identity?.product ?? address) ?? "";
+  const problem = describeUnsupported(driver, reported, needed, identity?.product ?? address, advice) ?? "";
   throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
 }
 
@@ -146,6 +150,7 @@ function describeUnsupported(
   supported: readonly string[],
   needed: readonly Feature[],
   store = "this store",
+  advice = "Remove the input that needs it.",
 ): string | undefined {
   const missing = needed.filter(
     (name) => !supported.includes(name === "accessMode" ? "additionalBuckets" : name),
@@ -168,5 +173,5 @@ function describeUnsupported(
   const roles = missing.includes("roles")
     ? " Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. Remove the input that needs it.${alternative}${cors}${kms}${roles}`;
+  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. ${advice}${alternative}${cors}${kms}${roles}`;
 }

@@ -61,7 +61,7 @@ interface DriverCodes {
   WrongStore: never;
   /** A warning: a key was not revoked or data was not deleted, because `PULUMI_COSI_STORE_GONE` confirms that [the store is gone](recovery.md#the-store-is-gone). If it returns, delete them there. */
   StoreGone: never;
-  /** The bucket, database or account was deleted in the store, and another stack has created one with its name. That one is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name. */
+  /** The bucket, database or account was deleted in the store, and another stack has created one with its name, or `takeOwnershipFrom` has transferred the bucket. It is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name, or adopt it if it has your data. */
   OtherOwner: never;
   /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. Delete it in the store. If the stack still has its Driver, you can instead apply the resource again with `Delete` and `protectData: false`, then remove it. */
   RetainedAtStore: never;
