@@ -82,6 +82,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "the revert of an accepted move to another store": `minio minio
     staging add slot=a app bucket=photos; staging up
     staging move-store copy=tags; staging up-accepting-store; staging revert-update`,
+  "a move back to the first store in an update that also rotates": `minio minio
+    staging add slot=b access=ro; staging up; staging move-store copy=tags; staging up-accepting-store
+    staging rotate slot=b; staging move-store; staging up-accepting-store`,
   "a failed rollout from a key to a role, its retry, and a failed return": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=web; staging up-failing-rollout retry
     staging use-role slot=a; staging up-failing-rollout`,
@@ -216,6 +219,42 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a rename whose rollout fails, and then a change of Driver": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app; staging up-once
+    staging start-pods of=a kind=recreate; staging rename slot=a alias; staging up-failing-rollout
+    staging change-driver slot=a to=next; staging up-once`,
+  "a destroy under Pods that use the name between two changes of secretName": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging toggle-adopted-secret slot=a; staging up; staging start-pods of=a kind=slow-reloader
+    staging toggle-adopted-secret slot=a; staging up-failing-step at=3 then=retry
+    staging restart-pods; staging destroy`,
+  "a rename, and then the revert of a failed move of the Secret": `minio minio
+    staging add slot=a app; staging up; staging rename slot=a alias; staging up-failing-step at=3 then=revert
+    staging move-secret slot=a; staging up-failing-step at=3 then=revert`,
+  "failed updates that leave a revoked key in the state": `minio minio
+    staging add slot=a app; staging set-rotation of=a; staging up-once
+    staging start-pods of=a kind=slow-reloader stalls; staging change-mode slot=a mode=ro; staging up-failing-rollout
+    staging set-rotation of=a overlap=0; staging up-failing-step at=3 then=revert
+    staging repair-pods; staging change-trigger of=a; staging up-in-outage at=1 lost-reply then=revert`,
+  "the import of an older state during a stuck rollout": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain stalls
+    staging change-trigger of=a; staging up; staging toggle-restart of=a; staging import-state age=1`,
+  "the revert of a claim's failed change from a key to a role": `minio minio
+    staging add-claim slot=a access=rw; staging up-failing-step at=3 then=retry
+    staging use-role slot=a name=web; staging up-in-outage at=2 lost-reply then=revert`,
+  "a claim's change from a role to a key, together with its Driver": `minio minio
+    staging add-claim slot=a access=rw; staging use-role slot=a name=web; staging up
+    staging use-role slot=a; staging up`,
+  "the revert of a failed takeover of a claim's bucket": `minio minio
+    staging add-claim slot=a bucket=photos delete=emptying; staging add-claim slot=b; staging up
+    staging wrap slot=b; staging remove slot=a; staging take-ownership slot=a bucket=photos from=owner
+    staging up-failing-step at=3 then=revert`,
+  "the import of a state from before a claim was replaced, while another bucket is missing": `plain plain
+    staging add-claim slot=a; staging add-claim slot=b; staging up; staging admin-delete slot=a
+    staging move-claim slot=b; staging up; staging import-state age=1`,
+  "the revert of a move between two stores whose buckets have the same name and are not empty": `minio minio
+    staging declare-drivers; staging add slot=a unprotected bucket=photos delete; staging up-once
+    staging change-driver slot=a to=next; staging up`,
   "an alias that is added only after the failed move to a parent": `minio minio
     staging add slot=b delete; staging up; staging wrap slot=b; staging up-in-outage at=3 then=retry
     staging wrap slot=b alias; staging up`,
@@ -305,6 +344,12 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
+  "the import of an older state during a stuck rollout": ["OldKeyHeld"],
+  "the revert of a failed takeover of a claim's bucket": ["OtherOwner"],
+  "the import of a state from before a claim was replaced, while another bucket is missing": [
+    "UntrackedResource",
+  ],
   "a failed rename of a claim with an alias, its rejected revert, and the advised alias": ["ForeignObject"],
   "a claim's new parent in a rejected update, and its revert": ["ForeignObject"],
   "a failed second rename of an AppBucket and of a Bucket, and its revert": ["DataProtected"],
@@ -312,6 +357,5 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a failed second rename of an AppBucketAccess, and its revert": ["DataProtected"],
   "the failed removal of a renamed AppBucket, and its revert": ["NameRequired"],
   "an alias that is added only after the failed move to a parent": ["DataProtected"],
-  "the revert of a removal whose revoke lost its response under a stuck rollout": ["OldKeyHeld"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
 };

@@ -79,9 +79,15 @@ function start(mixture: Mixture, stack: StackName): fc.Arbitrary<Step[]> {
   const theme = mixture.themes.filter((each) => !variants.flat().includes(each));
   const add = mixture.themes.includes("claims") ? "add-claim" : "add";
   const store = stack === "production" && theme.join() === "stores" ? "second" : undefined;
+  // A Driver that takes its store from the shell cannot move.
+  const driver = mixture.themes.includes("migration")
+    ? { shell: undefined }
+    : theme.length > 1
+      ? {}
+      : { store };
   return fc
     .tuple(
-      step(mixture, stack, "driver", theme.length > 1 ? {} : { store }),
+      step(mixture, stack, "driver", driver),
       maybe(25, anyStep(mixture, stack, "admin")),
       mixture.themes.includes("adoption")
         ? fc.tuple(
@@ -271,7 +277,11 @@ export function generateShortSequence(seed: number): Sequence {
   return sample(seed, fakePairs, variant, shortStepsOf);
 }
 
-/** Like {@link generateSequence}, for the stores that have a fake. */
+/**
+ * Like {@link generateSequence}, for the stores that have a fake. In every third block of seeds, the stacks also keep
+ * moving between the stores, because some faults show only after a stack has returned to a former store.
+ */
 export function generateLongSequence(seed: number): Sequence {
-  return sample(seed, fakePairs, [], stepsOf);
+  const migrates = Math.floor(seed / (themes.length + 1)) % 3 === 0;
+  return sample(seed, fakePairs, migrates ? ["migration"] : [], stepsOf);
 }

@@ -31,7 +31,7 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others add `drift`, or have only `holders` or `moves`. */
+/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others add `drift`, or have only `holders` or `moves`. Some long ones add `migration`. */
 export type Theme =
   | (typeof themes)[number]
   | "recovery"
@@ -40,7 +40,8 @@ export type Theme =
   | "holders"
   | "adoption"
   | "moves"
-  | "drift";
+  | "drift"
+  | "migration";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
 type Choices = Readonly<Record<string, readonly (string | undefined)[]>>;
@@ -553,7 +554,7 @@ export const operations = {
   "move-claim": bucketEdit({ claims: 3 }, {}, (bucket) => {
     if (bucket.isClaim) bucket.usesOtherNamespace = !bucket.usesOtherNamespace;
   }),
-  rotate: accessEdit({ claims: 3, ownership: 2, keys: 4, stores: 5 }, {}, (access) => {
+  rotate: accessEdit({ claims: 3, ownership: 2, keys: 4, stores: 5, migration: 20 }, {}, (access) => {
     access.rotations += 1;
   }),
   "declare-drivers": edit({}, {}, (program) => {
@@ -582,7 +583,7 @@ export const operations = {
   ),
   "move-store": operation(
     "edit",
-    { stores: 4 },
+    { stores: 4, migration: 30 },
     { copy: ["tags", "tags", "objects", undefined] },
     async (session, args) => {
       if (!session.isDeployed || session.program.usesShell) return false;
@@ -695,7 +696,7 @@ export const operations = {
   "up-in-wrong-shell": operation("command", { stores: 10 }, { refresh: oneIn(4, "yes") }, (session, args) =>
     session.run({ command: "up", wrongShell: true, skipPreview: true, refresh: !!args.refresh }),
   ),
-  "up-accepting-store": operation("command", { stores: 8 }, {}, (session) =>
+  "up-accepting-store": operation("command", { stores: 8, migration: 60 }, {}, (session) =>
     session.run({ command: "up", acceptStore: true, skipPreview: true }),
   ),
   refresh: operation("command", { ...everyTheme(1), holders: 1 }, {}, (session) =>

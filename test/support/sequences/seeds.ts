@@ -14,8 +14,8 @@ export const longSeeds = {
   full: range(18).filter((seed) => !oneOfEachTheme.includes(seed)),
 };
 
-/** The seeds of `generateLongSequence`. */
-export const longSeedsInMemory = range(6);
+/** The seeds of `generateLongSequence`: three with moves between the stores, and three without. */
+export const longSeedsInMemory = range(6, 3);
 
 /** Keys, roles, claims, Pods, adopted Secrets, moves, adopted Secrets with Pods, and accounts that differ from the state. */
 const byVariant = [seedsPerVariant, 12, 12, 24, 10, 12, 10, 12].map((length, variant) =>

@@ -5,7 +5,8 @@ import { timestamp, type FakeApiServer } from "../memory/fake-api-server";
 
 /**
  * What changes the Pod template when the key changes. A Job has no rollout, whatever happens to its template.
- * `recreate` is `plain` with the strategy `Recreate`.
+ * `recreate` is `plain` with the strategy `Recreate`. `sidecar` is `plain` with a second container, which restarts once,
+ * after the first change of the key. Its Pod then holds two keys.
  */
 export const applicationKinds = [
   "annotated",
@@ -14,6 +15,7 @@ export const applicationKinds = [
   "plain",
   "job",
   "recreate",
+  "sidecar",
 ] as const;
 export type ApplicationKind = (typeof applicationKinds)[number];
 
@@ -27,13 +29,25 @@ export function loginIn(secret: KubernetesObject | undefined): Login | undefined
   return account === undefined || password === undefined ? undefined : `${atob(account)} ${atob(password)}`;
 }
 
-/** A running Pod. */
+/** A running Pod, with one of its keys. */
 export interface Holder {
   readonly application: string;
   readonly kind: ApplicationKind;
   readonly login: Login;
+  /** The Secret that it names, as `<namespace>/<name>`. */
+  readonly secret: string;
   /** It is terminating, or its Deployment has a newer template. */
   readonly isLeaving: boolean;
+}
+
+interface Start {
+  readonly at: number;
+  readonly login: Login;
+}
+
+interface Container {
+  readonly name: string;
+  readonly envFrom: EnvFrom;
 }
 
 interface Pod {
@@ -41,23 +55,27 @@ interface Pod {
   readonly template: Template;
   readonly createdAt: number;
   /** A container does not start while its Secret is missing. */
-  started?: { readonly at: number; readonly login: Login };
+  started?: Start;
+  /** When the second container will restart, and then its restart. */
+  restartsAt?: number;
+  restarted?: Start;
   isReady?: boolean;
   exitsAt?: number;
 }
 
 interface Template {
   readonly metadata: { readonly annotations: object; readonly labels: object };
-  readonly spec: { readonly containers: readonly [{ readonly name: string; readonly envFrom: EnvFrom }] };
+  readonly spec: { readonly containers: readonly [Container, ...Container[]] };
 }
 
 export type EnvFrom = readonly [{ readonly secretRef: { readonly name: string } }];
 
 const startMs = 3000;
+const sidecarRestartMs = 30_000;
 const drainMs = 10_000;
 const reloadMs: Partial<Record<ApplicationKind, number>> = { reloader: 0, "slow-reloader": 90_000 };
 
-/** A fake Deployment or Job with one replica, with its controllers and its kubelet. A Pod reads its Secret once. */
+/** A fake Deployment or Job with one replica, with its controllers and its kubelet. A container reads its Secret once. */
 export class FakeApplication {
   /** New Pods start but never become ready, so the last ready one stays. */
   stalls = false;
@@ -74,9 +92,17 @@ export class FakeApplication {
   ) {}
 
   get holders(): Holder[] {
-    return this.#pods.flatMap(({ started, revision, exitsAt }) => {
+    return this.#pods.flatMap(({ started, restarted, template, revision, exitsAt }) => {
       const isLeaving = exitsAt !== undefined || revision < this.#revision;
-      return started ? { application: this.name, kind: this.kind, login: started.login, isLeaving } : [];
+      const secret = `${this.namespace}/${template.spec.containers[0].envFrom[0].secretRef.name}`;
+      const logins = new Set([started, restarted].flatMap((start) => start?.login ?? []));
+      return [...logins].map((login) => ({
+        application: this.name,
+        kind: this.kind,
+        login,
+        secret,
+        isLeaving,
+      }));
     });
   }
 
@@ -106,7 +132,12 @@ export class FakeApplication {
     const labels = { app: this.name };
     const template: Template = {
       metadata: { labels, annotations: { ...Object.fromEntries(others), ...annotations } },
-      spec: { containers: [{ name: "main", envFrom }] },
+      spec: {
+        containers: [
+          { name: "main", envFrom },
+          ...(this.kind === "sidecar" ? [{ name: "sidecar", envFrom }] : []),
+        ],
+      },
     };
     const strategy = { type: this.kind === "recreate" ? "Recreate" : "RollingUpdate" };
     const spec = { replicas: 1, selector: { matchLabels: labels }, strategy, template };
@@ -142,6 +173,7 @@ export class FakeApplication {
       const login = this.#loginFor(pod.template);
       if (login !== undefined && now >= pod.createdAt + startMs) pod.started ??= { at: now, login };
       pod.isReady ||= pod.started !== undefined && !this.stalls;
+      if (this.kind === "sidecar" && login !== undefined) restartSidecar(pod, { at: now, login });
     }
     const newest = this.#pods.at(-1);
     for (const pod of this.#pods) {
@@ -163,7 +195,10 @@ export class FakeApplication {
     this.restart();
   }
 
-  #publishPod({ revision, template, createdAt, started, isReady, exitsAt }: Pod, now: number): void {
+  #publishPod(
+    { revision, template, createdAt, started, restarted, isReady, exitsAt }: Pod,
+    now: number,
+  ): void {
     const [setName, name] = [`${this.name}-${revision}`, `${this.name}-${revision}-pod`];
     const ownedBy = (type: object, owner: string) => [{ ...type, name: owner, uid: owner, controller: true }];
     const labels = { ...template.metadata.labels, "pod-template-hash": String(revision) };
@@ -196,12 +231,9 @@ export class FakeApplication {
       status: {
         phase: started ? "Running" : "Pending",
         conditions: [{ type: "Ready", status: isReady ? "True" : "False" }],
-        containerStatuses: [
-          {
-            name: "main",
-            state: started ? { running: { startedAt: timestamp(started.at) } } : { waiting: {} },
-          },
-        ],
+        containerStatuses: template.spec.containers.map(({ name: container }) =>
+          containerStatus(container, started, container === "sidecar" ? restarted : undefined),
+        ),
       },
     });
   }
@@ -249,4 +281,22 @@ export class FakeApplication {
   get #object(): KubernetesObject | undefined {
     return this.server.get(this.#plural, this.namespace, this.name);
   }
+}
+
+function restartSidecar(pod: Pod, present: Start): void {
+  if (pod.started !== undefined && pod.started.login !== present.login)
+    pod.restartsAt ??= present.at + sidecarRestartMs;
+  if (pod.restartsAt !== undefined && present.at >= pod.restartsAt) pod.restarted ??= present;
+}
+
+function containerStatus(name: string, first: Start | undefined, restart: Start | undefined): object {
+  if (first === undefined) return { name, state: { waiting: {} } };
+  if (restart === undefined) return { name, state: { running: { startedAt: timestamp(first.at) } } };
+  const terminated = { startedAt: timestamp(first.at), finishedAt: timestamp(restart.at) };
+  return {
+    name,
+    restartCount: 1,
+    state: { running: { startedAt: timestamp(restart.at) } },
+    lastState: { terminated },
+  };
 }

@@ -18,6 +18,13 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; start-pods of=a kind=annotated; change-mode slot=a mode=ro; up; remove slot=a; up`,
     "succeeded 0, succeeded 0",
   ),
+  "keep the key of a failed update whose revert finds that one of two containers has restarted with it":
+    staging(`${app}; start-pods of=a kind=sidecar; wrap slot=a; up-failing-rollout`, "failed 1, failed 1"),
+  "keep both keys of a Pod in which one of two containers has restarted": staging(
+    `${app}; start-pods of=a kind=sidecar; change-mode slot=a mode=ro; up; change-mode slot=a mode=wo; up
+    restart-pods; up`,
+    "succeeded 1, succeeded 2, succeeded 0",
+  ),
   "wait for the Pods of an access that is removed after a failed rotation": staging(
     `${app}; start-pods of=a kind=annotated stalls; change-trigger of=a; up-once; remove slot=a; up`,
     "failed 1, succeeded 0",

@@ -112,6 +112,9 @@ export class KeyHistory {
       ...record,
       lastPublished: timeline.lastPublished.get(record.login) ?? 0,
     }));
+    // The user has given up these keys. The fake store still has them, and a later grant may reissue one.
+    for (const { login } of records)
+      if (isLeftInGoneStore(run, accountOf(login))) this.#records.delete(login);
     for (const [place, grantedTo] of placesOf(stack.program)) {
       const { namespace, name } = secretOf(stateAfter, place, grantedTo)?.outputs ?? {};
       const login = loginIn(timeline.server.get("secrets", String(namespace), String(name)));

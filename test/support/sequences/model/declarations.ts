@@ -131,7 +131,7 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
       })),
     ];
   });
-  const s3 = { ...s3Input(store), oidc: hasRoles(program) ? store.oidc : undefined };
+  const s3 = { ...s3Input(store), oidc: hasRoles(program) || program.keepsOidc ? store.oidc : undefined };
   const { database } = program;
   const command = ["cosi-driver-s3"];
   const driver = (name: string, args: object): Declaration => ({

@@ -122,6 +122,8 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const leaving = holders.filter(({ isLeaving }) => isLeaving);
   if (key.accessRemoved || isDeletedFirst) {
     if (run.command.unreachable === "cluster") return undefined;
+    const misled = holders.filter((holder) => isRestoredFor(run, holder));
+    if (misled.length > 0) return `under ${names(misled)}, by a revert that gave the Secret its earlier key`;
     const stored = [
       key.grantedTo,
       ...programsOf(run).flatMap((program) => accessAt(program, key.place) ?? []),
@@ -200,6 +202,14 @@ export function mayFailForHolders({ keys, command, result: { output } }: Run): b
   return named.some(
     ({ login, isLeaving }) => isLeaving && (keys.replaced.includes(login) || isForeign(login)),
   );
+}
+
+/** True if the run reverts a failed update, and the holder's Secret again has the key from before that update. */
+function isRestoredFor({ reverts, after }: Run, { secret, login }: Holder): boolean {
+  const [earlier, now] = [reverts?.before, after].map(
+    (each) => each?.secrets.get(secret)?.["AWS_ACCESS_KEY_ID"],
+  );
+  return earlier !== undefined && earlier === now && earlier !== accountOf(login);
 }
 
 function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {

@@ -268,8 +268,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
 /** True if the stack created the bucket, and its programs say that it is deleted with its objects in this run. */
 function asksForDeletion(run: Run, address: Address): boolean {
   const { stack, command, creators } = run;
-  const isOwn =
-    creators.get(address) === stack.name || (command.emptied === address && stack.accepted.has(address));
+  const isEmptied = command.emptied?.includes(address) === true;
+  const isOwn = creators.get(address) === stack.name || (isEmptied && stack.accepted.has(address));
   if (!isOwn || command.command === "refresh") return false;
   // An older state does not take back what the user has declared since.
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
@@ -280,7 +280,7 @@ function asksForDeletion(run: Run, address: Address): boolean {
     store: partsOf(address)[0],
   }));
   return declarationsFor(address, programs, stack.state).some((earlier) => {
-    const mayBeEmptied = earlier.settings.includes("empty") || command.emptied === address;
+    const mayBeEmptied = earlier.settings.includes("empty") || isEmptied;
     if (earlier.policy !== "Delete" || !mayBeEmptied) return false;
     const later = successorOf(run, earlier);
     if (later !== undefined) {

@@ -101,6 +101,8 @@ export interface Program {
   usesShell: boolean;
   /** Declares all three Drivers, whether or not a bucket uses them. */
   hasAllDrivers?: boolean;
+  /** The Driver supports roles even if no access has one. */
+  keepsOidc?: boolean;
   /** In declaration order. */
   buckets: BucketSpec[];
   /** An `AppDatabase`. Its terms do not apply. */

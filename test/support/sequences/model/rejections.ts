@@ -8,6 +8,7 @@ import {
   continues,
   declaredSettings,
   driverOf,
+  hasRoles,
   logicalName,
   owns,
   type BucketSpec,
@@ -237,6 +238,15 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: (run) =>
       earlier(run).some(
         (each) => each.bucket.policy === "Delete" && isLocked(run, each) && !isKept(run, each.bucket),
+      ),
+  },
+
+  "the Driver loses its OIDC settings in the update that replaces the last role of a claim": {
+    error: /\[UnsupportedFeature\] .*does not support roles/,
+    applies: (run) =>
+      !hasRoles(run.stack.program) &&
+      earlier(run).some(
+        ({ bucket }) => bucket.isClaim && accessesOf(bucket).some(({ serviceAccount }) => serviceAccount),
       ),
   },
 

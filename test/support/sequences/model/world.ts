@@ -119,8 +119,8 @@ export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
   readonly confirmsLoss?: boolean | undefined;
   /** Follows the advice of a `WrongStore` error. */
   readonly acceptStore?: boolean | undefined;
-  /** The user has just emptied or deleted this bucket, as an error advised. That is a loss unless the program deletes the bucket. */
-  readonly emptied?: Address | undefined;
+  /** The user has just emptied or deleted these buckets, as an error advised. That is a loss unless the program deletes them. */
+  readonly emptied?: readonly Address[] | undefined;
   /** The run has `PULUMI_COSI_POD_WAIT_SECONDS=0`. */
   readonly ignoresPods?: boolean | undefined;
 }

@@ -24,6 +24,15 @@ const storeAdvice: readonly Advice[] = [
     // The store responds again in the next run.
     follow: ({ stop }) => stop.run.command.unreachable !== undefined,
   },
+  {
+    says: /does not support roles.* Restore the Driver's earlier settings and run pulumi up\. Change the Driver in a later/,
+    async follow(user) {
+      await user.update({ ...user.session.program, keepsOidc: true });
+      return user.changePlan((program) => {
+        program.keepsOidc = false;
+      });
+    },
+  },
 ];
 
 export const advice: readonly Advice[] = [...storeAdvice, ...nameAdvice, ...bucketAdvice, ...keyAdvice];

@@ -11,8 +11,9 @@ import {
 import { changesIdentity } from "../model/replacements";
 import { fieldOf, isSupported, settingNamed, type SettingName } from "../model/settings";
 import { partsOf } from "../model/world";
+import type { TestStore } from "../stores/test-store";
 import type { Advice, Follower } from "./follower";
-import { accessIn, bucketNameIn, earlierDeclarations, nameInUrn, ownBucketIn, subjectsOf } from "./subjects";
+import { accessIn, bucketNameIn, earlierDeclarations, nameInUrn, ownBucketsIn, subjectsOf } from "./subjects";
 
 /** Changes the first declaration that the error can be about, and that the change affects. */
 function changeSubject(user: Follower, change: (bucket: BucketSpec, program: Program) => void): boolean {
@@ -53,6 +54,18 @@ async function updateFirst(user: Follower, change: (bucket: BucketSpec) => void)
   for (const bucket of later.buckets) if (continues(bucket, earlier.bucket)) change(bucket);
   model.program = later;
   return true;
+}
+
+/** Deletes objects in the store. The checks of the next run see the loss, and decide whether the program asked for it. */
+async function giveUpData(
+  user: Follower,
+  remove: (store: TestStore, bucket: string) => Promise<void>,
+): Promise<boolean> {
+  const emptied = ownBucketsIn(user);
+  for (const [store, bucket] of emptied.map(partsOf))
+    await remove(user.session.checker.stores[store], bucket);
+  user.options = { emptied };
+  return emptied.length > 0;
 }
 
 export const bucketAdvice: readonly Advice[] = [
@@ -171,24 +184,11 @@ export const bucketAdvice: readonly Advice[] = [
   },
   {
     says: /it is not empty.*; remove them|remove the object or its protection, then delete again/,
-    async follow(user) {
-      const { checker } = user.session;
-      const address = ownBucketIn(user);
-      if (address === undefined) return false;
-      await checker.stores[partsOf(address)[0]].emptyBucket(partsOf(address)[1]);
-      user.options = { emptied: address };
-      return true;
-    },
+    follow: (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket)),
   },
   {
     says: /cannot delete bucket .* delete it in the store/,
-    async follow(user) {
-      const address = ownBucketIn(user);
-      if (address === undefined) return false;
-      await user.session.checker.stores[partsOf(address)[0]].deleteBucket(partsOf(address)[1]);
-      user.options = { emptied: address };
-      return true;
-    },
+    follow: (user) => giveUpData(user, (store, bucket) => store.deleteBucket(bucket)),
   },
   {
     says: /The setting was not applied\. .* or set protectData to false/,

@@ -109,7 +109,10 @@ export class Follower {
       useless.add(await this.#followOne(stop, useless));
       if (this.#reverts) this.#reverts = { ...this.#reverts, failed: [...this.#reverts.failed, stop.run] };
       const next = await this.#run(command);
-      if (next?.error !== stop.error) useless.clear();
+      // The buckets of two stores can have the same name, and so the same error.
+      const hasDeletedBucket =
+        next !== undefined && next.run.after.buckets.size < next.run.before.buckets.size;
+      if (next?.error !== stop.error || hasDeletedBucket) useless.clear();
       stop = next;
     }
   }

@@ -77,13 +77,24 @@ export function accessIn({ error }: Follower["stop"], { buckets }: Program): Acc
     .at(0);
 }
 
-/** The bucket that the error names, if the stack has created it or has accepted it as a replacement. */
-export function ownBucketIn({ session: { checker, model }, stop }: Follower): Address | undefined {
+/** The buckets that the error can mean, among those that the stack has created or has accepted as a replacement. */
+export function ownBucketsIn({ session: { checker, model }, stop }: Follower): Address[] {
+  const { program, inForce, state, accepted } = model;
   const own = [...checker.observation.buckets.keys()].filter(
     (address) =>
       partsOf(address)[1] === bucketNameIn(stop.error) &&
-      (checker.creators.get(address) === model.name || model.accepted.has(address)),
+      (checker.creators.get(address) === model.name || accepted.has(address)),
   );
-  // After a move, both stores can have a bucket of that name.
-  return own.find((address) => partsOf(address)[0] === model.program.store) ?? own[0];
+  if (own.length < 2) return own;
+  const [, named] = /Could not delete bucket \S+ at (http\S+)/.exec(stop.run.result.output) ?? [];
+  if (named !== undefined)
+    return own.filter((address) => checker.stores[partsOf(address)[0]].server.endpoint === named);
+  // The output omits an address that may be secret. The user then goes by the program.
+  const isKept = (address: Address) =>
+    stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0;
+  return own.filter((address) =>
+    program.hasAllDrivers
+      ? !isKept(address) && declarationsFor(address, inForce, state).some(({ policy }) => policy === "Delete")
+      : partsOf(address)[0] === program.store,
+  );
 }
