@@ -37,19 +37,25 @@ import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./
 import { revokeUnrecorded } from "./unrecorded-account";
 import { select } from "../../util/select";
 
+/** What the caller knows about a grant or a revoke that it is about to send. */
+interface Attempt {
+  /** The same request may already have succeeded, for example in a run that was killed or got no response. */
+  readonly earlierAttempt: boolean;
+}
+
 /** Like {@link grantAccess}, but if the access's class has been edited, the account gets the class's current values. */
 export async function grantNewAccount(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
+  { earlierAttempt }: Attempt,
   lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
   const fail = (error: unknown): never => {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   };
   const terms = await currentTerms(ctx, inputs).catch(fail);
-  if (terms === undefined) return grantAccess(ctx, inputs, earlierAttempt, lifecycle);
-  const grant = () => grantAccess(ctx, { ...inputs, ...terms }, earlierAttempt, lifecycle);
+  if (terms === undefined) return grantAccess(ctx, inputs, { earlierAttempt }, lifecycle);
+  const grant = () => grantAccess(ctx, { ...inputs, ...terms }, { earlierAttempt }, lifecycle);
   const account = await grant().catch(async (error: unknown) => {
     if (!earlierAttempt || !isAlreadyExists(error)) throw error;
     // An earlier attempt created the account before the class was edited, and the driver rejects the same name with
@@ -68,19 +74,18 @@ export async function grantNewAccount(
 /**
  * Grants access and validates the credentials.
  *
- * @param earlierAttempt An earlier attempt may have succeeded.
  * @throws FailedResourceError if an account may exist. Any other error means that none does.
  */
 export async function grantAccess(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
+  { earlierAttempt }: Attempt,
   lifecycle?: AccessLifecycle,
 ): Promise<KnownAccount> {
   await requireExtensionSupport(ctx, inputs).catch((error: unknown) => {
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   });
-  const reply = await sendGrant(ctx, inputs, earlierAttempt, lifecycle);
+  const reply = await sendGrant(ctx, inputs, { earlierAttempt }, lifecycle);
   const { accountId, credentials } = reply;
   try {
     const settings = await withSecretCa(ctx, inputs.driver);
@@ -142,10 +147,10 @@ export async function setAdditionalBuckets(
 async function sendGrant(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
+  { earlierAttempt }: Attempt,
   lifecycle?: AccessLifecycle,
 ): Promise<GrantedAccess> {
-  const secrets = await driverSecrets(ctx, inputs, earlierAttempt);
+  const secrets = await driverSecrets(ctx, inputs, { earlierAttempt });
   const retrying = (what: string): void => lifecycle?.retrying(what);
   const owner = ownerOf(inputs.driver, inputs.objects?.kubernetes.stackId);
   const target = { ...callTarget(ctx, inputs), owner, retrying };
@@ -246,7 +251,13 @@ async function rollBackUnusable(
       : errorText(cause);
   const shared = isShared(ctx, inputs, accountId);
   try {
-    await revokeAccount(ctx, inputs, { accountId, ...issued }, { shared, handedOut: false }, false);
+    await revokeAccount(
+      ctx,
+      inputs,
+      { accountId, ...issued },
+      { shared, handedOut: false },
+      { earlierAttempt: false },
+    );
   } catch (error) {
     const account = { accountId, granted: null, ...issued, ...revokeProgress(error) };
     const message = `${text} Its account ${accountId} could not be revoked: ${errorDetail(error)}`;
@@ -276,7 +287,7 @@ export async function recoverAccount(
   outputs: CheckedInputs,
 ): Promise<RevocableAccount | null> {
   try {
-    const reply = await sendGrant(ctx, outputs, true);
+    const reply = await sendGrant(ctx, outputs, { earlierAttempt: true });
     return { accountId: reply.accountId, ...issuedFields(reply) };
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))
@@ -300,7 +311,7 @@ export interface RevocableAccount extends IssuedCredentials {
  * Revokes an account without looking for its Pods, and returns true if it did. The caller passes the evidence that
  * makes this safe, such as that the key was never handed out, and the shared decision judges it.
  *
- * @param earlierAttempt The account may never have existed, or an interrupted run may have revoked it. NOT_FOUND then
+ * @param attempt By default, the account may never have existed, or an interrupted run may have revoked it. NOT_FOUND then
  * counts as success.
  */
 export async function revokeAccount(
@@ -308,16 +319,15 @@ export async function revokeAccount(
   inputs: CheckedInputs,
   account: RevocableAccount,
   evidence: KeyEvidence,
-  earlierAttempt = true,
+  attempt: Attempt = { earlierAttempt: true },
 ): Promise<boolean> {
-  const send = (permit: RevokePermit) => sendRevoke(permit, ctx, inputs, account, earlierAttempt);
+  const send = (permit: RevokePermit) => sendRevoke(permit, ctx, inputs, account, attempt);
   return (await revokeByEvidence(evidence, send)).action === "revoke";
 }
 
 /**
  * The only call that revokes the account of an access.
  *
- * @param earlierAttempt An earlier attempt may have succeeded.
  * @throws PartialRevokeError if only some credentials were revoked.
  */
 export async function sendRevoke(
@@ -325,13 +335,13 @@ export async function sendRevoke(
   ctx: RunContext,
   inputs: CheckedInputs,
   account: RevocableAccount,
-  earlierAttempt: boolean,
+  { earlierAttempt }: Attempt,
   journal?: RevokeJournal,
 ): Promise<void> {
   const { driver, bucketId, bucketInfo = null, parameters = {} } = inputs;
   const { accountId } = account;
   const target = callTarget(ctx, inputs);
-  const secrets = await driverSecrets(ctx, inputs, false);
+  const secrets = await driverSecrets(ctx, inputs, { earlierAttempt: false });
   // Users need the ID to find the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
   const terms = select(inputs, ["policyActions", "serviceAccount"]);
@@ -362,7 +372,7 @@ export async function sendRevoke(
 async function driverSecrets(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
+  { earlierAttempt }: Attempt,
 ): Promise<Secrets | undefined> {
   const { objects, parameters = {} } = inputs;
   if (objects === undefined) return undefined;

@@ -209,11 +209,11 @@ async function reissue(
   await revokeOrphans(ctx, { ...inputs, accountId: old.accountId }, { deletesObjects: false });
   await revokeWaitingTokens(ctx, inputs, old);
   let granted: KnownAccount;
-  if (store === undefined) granted = await grantAccess(ctx, inputs, false);
+  if (store === undefined) granted = await grantAccess(ctx, inputs, { earlierAttempt: false });
   else {
     // Some drivers would return the dead key again, so the account is revoked first. It may already be deleted.
     await revokeAccount(ctx, inputs, old, { store });
-    granted = await grantNewAccount(ctx, inputs, false);
+    granted = await grantNewAccount(ctx, inputs, { earlierAttempt: false });
   }
   const account = { ...granted, grantedAt: new Date().toISOString() };
   ctx.accounts.keep(ownedAccount(inputs, account.accountId));
@@ -359,7 +359,7 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
   const isRetry = options.isRetry === true || earlierAttempt;
   const account =
     existing ??
-    (await grantNewAccount(ctx, inputs, isRetry, lifecycle).catch((error: unknown) =>
+    (await grantNewAccount(ctx, inputs, { earlierAttempt: isRetry }, lifecycle).catch((error: unknown) =>
       recordFailedGrant(ctx, inputs, lifecycle, error),
     ));
   if (existing === undefined) {

@@ -198,7 +198,7 @@ export async function revokeOrphans(
     await revokeByEvidence({ shared, handedOut, losesRecord: deletesObjects }, async (permit) => {
       await lifecycle?.markRevokeSent({ name });
       // The account may not exist, so NOT_FOUND counts as success.
-      if (account !== null) await sendRevoke(permit, ctx, orphan, account, true);
+      if (account !== null) await sendRevoke(permit, ctx, orphan, account, { earlierAttempt: true });
       await lifecycle?.markRevoked({ name });
     });
   }
@@ -271,7 +271,7 @@ async function revoke(
   const earlierAttempt = before?.earlierAttempt === true;
   const verifier = KeyVerifier.for(ctx, inputs, account.granted);
   try {
-    await sendRevoke(permit, ctx, inputs, account, earlierAttempt, journal);
+    await sendRevoke(permit, ctx, inputs, account, { earlierAttempt }, journal);
   } catch (error) {
     // Some drivers return NOT_FOUND although the key is still valid. Accept it only if the store itself rejects the key.
     const isNotFound = error instanceof CosiError && error.errorCode === "RevokeNotFound";

@@ -53,7 +53,8 @@ export async function renew(
   const lineage = firstAccountOf(inputs) ?? inputs.name;
   let granted: KnownAccount;
   try {
-    granted = await grantNewAccount(ctx, { ...inputs, name, lineage }, others.length < earlier.length);
+    const earlierAttempt = others.length < earlier.length;
+    granted = await grantNewAccount(ctx, { ...inputs, name, lineage }, { earlierAttempt });
   } catch (error) {
     if (!(error instanceof FailedResourceError)) throw error;
     const accountId = nonEmpty(readString(error.properties["accountId"])) ?? null;

@@ -146,7 +146,7 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
         await revokeWaitingTokens(ctx, access, key);
         await lifecycle?.markRevokeSent({ name });
         // An earlier run may have revoked the key, so NOT_FOUND counts as success.
-        await sendRevoke(permit, ctx, access, { accountId, issued: terms.issued }, true);
+        await sendRevoke(permit, ctx, access, { accountId, issued: terms.issued }, { earlierAttempt: true });
         await lifecycle?.markRevoked({ name });
       },
     };
