@@ -32,6 +32,7 @@ export const resourceMocks: ReadonlyMap<string, ResourceMock> = new Map(
     "cosi:Bucket": core.bucket,
     "cosi:BucketAccess": core.bucketAccess,
     "cosi:RetainNotice": inputsOnly,
+    "cosi:SettingsNotice": inputsOnly,
     "cosi:Deployment": core.deployment,
     "cosi:DeploymentAccess": core.deploymentAccess,
     "cosi/kubernetes:CustomResourceDefinitions": definitions,

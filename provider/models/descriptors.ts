@@ -73,6 +73,7 @@ const sharedResources: ModelDescriptor["resources"] = {
   "cosi/kubernetes:DeletionGuard": {},
   "cosi/kubernetes:Lookup": {},
   "cosi:RetainNotice": {},
+  "cosi:SettingsNotice": {},
   "cosi/kubernetes:NameGuard": {},
   "cosi/kubernetes:WorkloadAnchor": {},
 };

@@ -77,7 +77,10 @@ export function credentialsAdvice(source: CredentialSource): string | undefined 
   const variables = variableNames(source, required);
   if (fromEnvironment(source) !== undefined) return `Correct ${variables}.`;
   const inputs = required.map((key) => `${input}.${key}`).join(" and ");
-  return `Correct ${inputs} and run pulumi up. For a destroy, override the stored credentials with ${variables}.`;
+  return (
+    `Correct ${inputs} and run pulumi up. For a destroy, override the stored credentials with ${variables}. ` +
+    `If they change between runs, use ${input}.credentialsFromEnv, or pass --run-program with a Node.js program.`
+  );
 }
 
 function fromEnvironment({ prefix, required, optional = [] }: CredentialSource): Credentials | undefined {

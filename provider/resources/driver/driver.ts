@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { contractNames, type ContractName } from "../../contracts/contract";
 import { contractTraits, type ContractTraits } from "../../contracts/traits";
 import { defaultContract, defaultTimeouts } from "../../driver/settings";
+import { derive } from "../../pulumi/derive";
 import { DynamicResource } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
@@ -14,6 +15,7 @@ import { hasPlainAddresses } from "./plain-addresses";
 import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
+import { announceSettings } from "./settings-notice-resource";
 
 /** References include only the timeouts that the program sets. */
 const timeouts = [
@@ -179,6 +181,8 @@ export class Driver extends DynamicResource {
    */
   declare readonly clusterUid?: pulumi.Output<string | null>;
   readonly #settings: pulumi.Inputs;
+  /** The seed, once the provider knows the declared settings. */
+  readonly #announcedSeed: pulumi.Output<string>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi:Driver";
@@ -223,6 +227,9 @@ export class Driver extends DynamicResource {
     // The input can resolve to undefined. The output is then absent, which every preview would treat as unknown.
     const clusterUid = mapInput(cluster, (known) => (isRecord(known) ? this.clusterUid : undefined));
     this.#settings = cluster === undefined ? settings : { ...settings, clusterUid };
+    // A failed input or registration reports its error where it is consumed.
+    const announced = announceSettings(name, this, settings, opts ?? {}).catch(() => undefined);
+    this.#announcedSeed = derive([this.seed, announced], ([seed]) => seed);
   }
 
   /**
@@ -243,6 +250,6 @@ export class Driver extends DynamicResource {
    * @internal
    */
   reference(): pulumi.Inputs {
-    return { ...this.#settings, driverName: this.driverName, seed: this.seed, id: this.id };
+    return { ...this.#settings, driverName: this.driverName, seed: this.#announcedSeed, id: this.id };
   }
 }
