@@ -1,7 +1,7 @@
 // DATA-016: the bundled drivers keep the deletion policy with the data, where an older state cannot undo it.
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
-import type { RecordedPolicy } from "../../contracts/metadata";
+import type { Presence, RecordedPolicy } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasCode } from "../../driver/call/outcome";
 import type { RunContext } from "../../run/context";
@@ -18,27 +18,31 @@ const retainLimitSeconds = 10;
 /**
  * Writes the policy to the bucket's ownership record.
  *
+ * @returns Whether the store has the bucket, if the call has shown that.
  * @throws if `Delete` cannot be recorded, because the store would reject the later delete.
  */
 export async function recordPolicy(
   ctx: RunContext,
   bucket: BucketOutputs,
   policy: RecordedPolicy,
-): Promise<void> {
+): Promise<Presence | undefined> {
   const { bucketId, driver } = bucket;
   const hasRecord = storeOf(bucket) !== undefined || isBundledS3Driver(driver);
-  if (bucketId === null || !isOwned(bucket) || !hasRecord) return;
+  if (bucketId === null || !isOwned(bucket) || !hasRecord) return undefined;
   const limit = policy === "Delete" ? {} : { limitSeconds: retainLimitSeconds };
   try {
     const client = extensionClient(connect(ctx, driver), { ...targetOf(ctx, bucket, bucketId), ...limit });
     await client.recordDeletionPolicy({ bucketId, policy });
+    return "present";
   } catch (error) {
+    if (hasCode(error, status.NOT_FOUND)) return "missing";
     // An older driver has no such call.
-    if (hasCode(error, status.NOT_FOUND) || hasCode(error, status.UNIMPLEMENTED)) return;
+    if (hasCode(error, status.UNIMPLEMENTED)) return undefined;
     if (policy === "Delete") throw error;
     const text =
       "It is retained, but the store has not recorded that. Do not import an older state in which its policy is " +
       `"Delete". ${errorDetail(error)}`;
     ctx.log.warn(contractTerms(driver).object, bucket.name, withCode("PolicyNotRecorded", text));
+    return undefined;
   }
 }

@@ -1,3 +1,4 @@
+import type { Presence } from "../../contracts/metadata";
 import { contractTerms, propertyName } from "../../contracts/registry";
 import { outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
@@ -15,7 +16,7 @@ import { identifyBucket } from "../../run/resource-id";
 import type { DeleteStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
 import { wouldKeepName } from "../deployment/identity";
-import { servesStoreOf } from "../driver/store-record";
+import { servesStoreOf, wasNotFound } from "../driver/store-record";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { aliasesOf } from "./aliases";
@@ -76,11 +77,28 @@ export async function remove(
     await lifecycle?.deleteFailed({ outcomeUnknown, reason: ctx.log.secrets.apply(errorText(error)) });
     throw error;
   }
-  if (decision.action === "retain") await release(ctx, outputs);
+  const presence = decision.action === "retain" ? await release(ctx, outputs) : undefined;
   await lifecycle?.deleted(plan);
   if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs);
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
-  const why = retentionReason(decision.reason, policyInput(outputs));
+  reportRetained(
+    ctx,
+    { ...outputs, bucketId },
+    retentionReason(decision.reason, policyInput(outputs)),
+    presence,
+  );
+}
+
+/** A bucket that the store has lost has no data to return to. Without a response from the store, the last refresh decides. */
+function reportRetained(
+  ctx: RunContext,
+  outputs: BucketOutputs & { bucketId: string },
+  why: string,
+  presence: Presence | undefined,
+): void {
+  const { driver, bucketId, bucketMissing } = outputs;
+  if (presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing")
+    return;
   ctx.log.info(
     `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs)}: ${why}. ` +
       `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
@@ -159,9 +177,9 @@ async function isInUseAs(ctx: RunContext, outputs: BucketOutputs, bucketId: stri
 }
 
 /** Records at the store that the bucket has lost its resource, or the policy of the resource that owns it now. */
-async function release(ctx: RunContext, outputs: BucketOutputs): Promise<void> {
+async function release(ctx: RunContext, outputs: BucketOutputs): Promise<Presence | undefined> {
   const policy = ctx.buckets.ownerPolicy(ownedBucket(outputs, outputs.bucketId)) ?? "Released";
-  if (policy !== outputs.deletionPolicy) await recordPolicy(ctx, outputs, policy);
+  return policy === outputs.deletionPolicy ? undefined : recordPolicy(ctx, outputs, policy);
 }
 
 async function deleteInBackend(

@@ -324,7 +324,8 @@ function leftStore({ formerStore, returnedFrom }: StoreScope): string | undefine
   return formerStore ?? returnedFrom;
 }
 
-function wasNotFound({ drift }: StoredResource): boolean {
+/** True if the last refresh did not find the resource in its store. */
+export function wasNotFound({ drift }: StoredResource): boolean {
   return drift?.includes(notInStore) === true;
 }
 
