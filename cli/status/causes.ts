@@ -14,10 +14,15 @@ interface Cause {
 }
 
 /** One line for each message, with the accesses that have it. */
-export function findingLines(accesses: readonly AccessStatus[], nameOf: NameOf, maxNames: number): string[] {
+export function messageLines(
+  accesses: readonly AccessStatus[],
+  messagesOf: (access: AccessStatus) => readonly string[],
+  nameOf: NameOf,
+  maxNames: number,
+): string[] {
   const messages = new Map<string, Set<string>>();
   for (const access of accesses) {
-    for (const { message } of access.findings)
+    for (const message of messagesOf(access))
       messages.set(message, (messages.get(message) ?? new Set<string>()).add(nameOf(access)));
   }
   return [...messages].map(([message, names]) => `${listed([...names], maxNames)}: ${message}`);

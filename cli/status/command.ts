@@ -32,7 +32,7 @@ no secrets. Run it in the project's folder, with the credentials of pulumi refre
 
 Examples:
   pulumi-cosi status                All accesses of the current stack
-  pulumi-cosi status photos         One access, with its rights, its keys and their holders
+  pulumi-cosi status photos         One access, with its keys and who else can reach its bucket
   pulumi-cosi status --offline      Ages and schedules, without a store or a cluster
 
 Options:
@@ -87,7 +87,12 @@ export const statusCommand: Command = {
     const { resources, accesses: all } = await readState(values, terminal);
     const ctx = await contextFor(values, terminal);
     const accesses = name === undefined ? all : named(all, name);
-    const checked = await statusOf(resources, { ctx, now: view.now, accesses }).finally(() => {
+    const checked = await statusOf(resources, {
+      ctx,
+      now: view.now,
+      accesses,
+      listsOthers: name !== undefined,
+    }).finally(() => {
       showProgress("", terminal);
       return ctx?.connections.close();
     });

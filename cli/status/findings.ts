@@ -1,15 +1,15 @@
 // Decides what needs attention, and what the user should do about it.
 import { propertyName } from "../../provider/contracts/registry";
 import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
-import { typeName } from "../../provider/models/descriptors";
 import { rejectedAtAddress } from "../../provider/resources/bucket-access/findings";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
+import { judgePublicAccess } from "./public-access";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
-import type { Entry, StoredAccess } from "./stored-access";
+import { isDatabase, typed, type Entry, type StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
 import type { EditedObject } from "./written-entries";
 
@@ -24,6 +24,7 @@ export function findingsOf(
 ): Finding[] {
   return [
     ...(observed ? [...ofBuckets(status, access, observed), ...ofKey(access, observed)] : []),
+    ...judgePublicAccess(access, observed).findings,
     ...ofSecret(status, access, observed),
     ...(observed
       ? [...findingsOfPods(access, observed), ...ofUntracked(observed), ...ofRights(observed)]
@@ -41,7 +42,7 @@ function ofBuckets(
   { missingBuckets }: Observation,
 ): Finding[] {
   if (isUnchecked(missingBuckets)) return [];
-  const noun = typeName(entry.type).startsWith("Deployment") ? "database" : "bucket";
+  const noun = isDatabase(entry) ? "database" : "bucket";
   return [rights, ...rights.additionalBuckets].flatMap(({ bucket }, index): Finding[] => {
     if (!missingBuckets.includes(index)) return [];
     const message =
@@ -57,7 +58,7 @@ const recreation =
 
 /** A stack recreates only what it owns, so a refresh does not help with any other bucket. */
 function missingBucketAdvice(declarations: readonly Entry[], noun: string): string {
-  const buckets = declarations.map(({ outputs }) => outputs as unknown as BucketOutputs);
+  const buckets = declarations.map(typed<BucketOutputs>);
   if (buckets.some(isOwned)) return recreation;
   const restore = "so it cannot recreate it. Have its owner restore it.";
   const [adopted] = buckets;

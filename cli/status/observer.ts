@@ -27,7 +27,8 @@ import { canonical, readRecord, readString } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
-import { bucketKeyOf, type Entry, type StoredAccess, type StoredSecret } from "./stored-access";
+import { ReachObserver, type PublicObservation } from "./reach-observer";
+import { bucketKeyOf, typed, type Entry, type StoredAccess, type StoredSecret } from "./stored-access";
 import { WorkloadIndex } from "./workload-index";
 import { findEdits } from "./written-entries";
 
@@ -35,6 +36,8 @@ import { findEdits } from "./written-entries";
 export interface Observation extends AccessObservation {
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
+  /** Absent if the store was not asked whether it has the buckets. */
+  readonly publicAccess?: PublicObservation;
   /** The IDs of the waiting keys that the store no longer has. Absent if it was not asked. */
   readonly revoked?: readonly string[] | Unknown;
   /** Absent if the access has no Secret. */
@@ -54,8 +57,14 @@ const encrypted: Unknown = {
   isPermanent: false,
 };
 
+const onlyController: Unknown = {
+  reason: "in controller mode, only the controller can ask the store.",
+  isPermanent: true,
+};
+
 export class Observer {
   readonly #workloads: WorkloadIndex;
+  readonly #reach: ReachObserver;
   /** The calls for one bucket run in turn anyway. If the store stops, the accesses that queue here make none. */
   readonly #buckets = new KeyedLock();
   readonly #clusters = new Map<string, Promise<KubernetesClient>>();
@@ -66,6 +75,16 @@ export class Observer {
     private readonly resources: readonly ExportedResource[],
   ) {
     this.#workloads = new WorkloadIndex(ctx);
+    this.#reach = new ReachObserver(ctx);
+  }
+
+  /** For each bucket of an observed access, everyone who can reach it. */
+  async reachOf(
+    access: StoredAccess,
+    { missingBuckets }: Observation,
+  ): ReturnType<ReachObserver["everyone"]> {
+    const obstacle = access.source === "controller" ? onlyController : missingBuckets;
+    return isUnchecked(obstacle) ? access.declarations.map(() => obstacle) : this.#reach.everyone(access);
   }
 
   async observe(access: StoredAccess): Promise<Observation> {
@@ -87,7 +106,7 @@ export class Observer {
       const reason = "the contract cosi-2020-02 has no call that reads an account.";
       return {
         ...storeUnknown({ reason, isPermanent: true }),
-        missingBuckets: await this.#missingBuckets(access),
+        ...(await this.#ofBuckets(access)),
       };
     }
     const observed = await observeAccess(this.ctx, outputs, this.resources);
@@ -96,7 +115,13 @@ export class Observer {
       isUnchecked(observed.key) && isUnchecked(observed.rights)
         ? observed.key
         : await storeScope.run(accessGuard(this.ctx).scopeOf(outputs), () => findRevoked(this.ctx, outputs));
-    return { ...observed, revoked, missingBuckets: await this.#missingBuckets(access) };
+    return { ...observed, revoked, ...(await this.#ofBuckets(access)) };
+  }
+
+  async #ofBuckets(access: StoredAccess): Promise<Pick<Observation, "missingBuckets" | "publicAccess">> {
+    const missingBuckets = await this.#missingBuckets(access);
+    if (isUnchecked(missingBuckets)) return { missingBuckets };
+    return { missingBuckets, publicAccess: await this.#reach.publicAccess(access, missingBuckets) };
   }
 
   /** Asks on behalf of the account, whose record identifies the store even if the bucket is gone. */
@@ -131,10 +156,7 @@ export class Observer {
   /** Only the controller can reach the store, so its objects stand for the account and the bucket. */
   async #inController({ entry }: StoredAccess): Promise<Observation> {
     const { kubernetes, namespace, objectName, uid, claimUid, spec } = typed<ControlledOutputs>(entry);
-    const store = storeUnknown({
-      reason: "in controller mode, only the controller can ask the store.",
-      isPermanent: true,
-    });
+    const store = storeUnknown(onlyController);
     try {
       const client = await this.#connect(kubernetes ?? {});
       const [claim, object] = isDataType(entry.type)
@@ -191,12 +213,6 @@ export class Observer {
       typed<AccessOutputs>({ outputs: { ...entry.outputs, accountId: accountId ?? name, granted } }),
     );
   }
-}
-
-/** The providers have written the outputs, so they have the providers' types. */
-// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
-function typed<Outputs>({ outputs }: Pick<Entry, "outputs">): Outputs {
-  return outputs as Outputs;
 }
 
 function locationOf({ entry: { outputs }, paths }: StoredSecret): WorkloadSecret {

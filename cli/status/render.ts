@@ -1,8 +1,9 @@
 // The table of all accesses, and the details of one.
 import { alignedLines } from "../columns";
 import type { Screen } from "../command";
-import { findingLines, uncheckedLines } from "./causes";
+import { messageLines, uncheckedLines } from "./causes";
 import { coloured, fittedTable, wholeTable, wrapped, type Colour } from "./layout";
+import { renderReach } from "./render-reach";
 import type { AccessStatus, Finding, KeyStatus, Unchecked } from "./report";
 import type { DeclaredRights } from "./stored-access";
 import { ageOf, count, dayOf, listed, timeOf } from "./text";
@@ -52,12 +53,12 @@ export function renderTable(all: readonly AccessStatus[], view: View): string {
   };
   const colours = accesses.map((access) => colourOf(access, view));
   const sentences = (lines: readonly string[]) => lines.flatMap((line) => wrapped(line, screen));
+  const grouped = (messagesOf: (access: AccessStatus) => string[]) =>
+    sentences(messageLines(accesses, messagesOf, nameOf, screen ? 5 : Infinity));
   return paragraphs(
     screen ? fittedTable(rows, layout, screen, (row) => colours[row]) : wholeTable(rows, screen),
-    sentences(findingLines(accesses, nameOf, screen ? 5 : Infinity)),
-    sentences(
-      accesses.flatMap((access) => notesOf(access).map((note) => `${nameOf(access)}: Note: ${note}`)),
-    ),
+    grouped(({ findings }) => findings.map(({ message }) => message)),
+    grouped((access) => notesOf(access).map((note) => `Note: ${note}`)),
     sentences(uncheckedLines(accesses, nameOf)),
     sentences([totalsOf(accesses, view)]).map((line) => coloured(line, colours[0], screen)),
   );
@@ -125,6 +126,7 @@ export function renderDetails(access: AccessStatus, view: View): string {
   return paragraphs(
     alignedLines(rows),
     wholeTable(keyRows, view.screen),
+    ...(access.reach ?? []).flatMap((reach) => renderReach(reach, view.screen)),
     findings.flatMap(({ message }) => wrapped(message, view.screen)),
     notesOf(access).flatMap((note) => wrapped(`Note: ${note}`, view.screen)),
     uncheckedLines([access]).flatMap((line) => wrapped(line, view.screen)),
@@ -163,13 +165,10 @@ function usersOf({ usedBy }: AccessStatus, limit: number): string {
   return usedBy === null ? "unknown" : listed(usedBy, limit) || "-";
 }
 
-/** The rights for these checks are optional. Without them, the reason follows the table, and the access can be `ok`. */
-const optionalChecks: readonly Unchecked["check"][] = ["idle workloads", "entries"];
-
 /** The checks that have not run, and without which an access is not `ok`. */
 function openChecks({ unchecked }: AccessStatus): Unchecked["check"][] {
   return unchecked
-    .filter(({ check, failed }) => failed || !optionalChecks.includes(check))
+    .filter(({ check, failed }) => failed || check !== "idle workloads")
     .map(({ check }) => check);
 }
 

@@ -1,4 +1,5 @@
 // The result of `status`, which `--json` prints. Times are in RFC 3339 format.
+import type { BucketPermission } from "../../provider/contracts/extension/policy-rights";
 import type { DeclaredRights } from "./stored-access";
 
 export interface AccessStatus {
@@ -15,6 +16,10 @@ export interface AccessStatus {
   readonly usedBy: readonly string[] | null;
   /** The current key comes first. */
   readonly keys: readonly KeyStatus[];
+  /** What anyone can do without credentials. `unchecked` says if the list may be incomplete. */
+  readonly publicAccess: readonly PublicAccess[];
+  /** For each of its buckets. Only in the result for a named access. */
+  readonly reach?: readonly BucketReach[];
   readonly findings: readonly Finding[];
   /** The findings that `--allow` has accepted. They are not in `findings`. */
   readonly allowed: readonly Finding[];
@@ -44,6 +49,35 @@ export interface Holder {
   readonly pods: readonly string[];
 }
 
+export interface PublicAccess {
+  readonly bucket: string;
+  /** Such as `the bucket policy`. */
+  readonly source: string;
+  readonly permissions: readonly BucketPermission[];
+}
+
+export interface BucketReach {
+  readonly bucket: string;
+  readonly others: readonly Other[];
+  /** Who may have access although `others` lacks them. */
+  readonly unlisted: readonly string[];
+  /** Set if a `destroy` would delete objects that another stack uses. */
+  readonly warning: string | null;
+}
+
+export interface Other {
+  /** `untracked`: this stack has created the account, but its state lacks it. `foreign`: no stack has. */
+  readonly kind: "anonymous" | "this-stack" | "other-stack" | "untracked" | "foreign";
+  /** The name of an access, `<project>/<stack>/<name>` for one of another stack, or the name in the store. */
+  readonly name: string;
+  readonly account: string | null;
+  /** As the store has them. Empty if it has not reported them. */
+  readonly permissions: readonly BucketPermission[];
+  /** The program's mode and prefix, for an access of this stack without `permissions`. */
+  readonly declared: string | null;
+  readonly source: string;
+}
+
 export const findingCodes = [
   "overdue",
   "dead-key",
@@ -57,6 +91,8 @@ export const findingCodes = [
   "missing-secret",
   "changed-secret",
   "missing-bucket",
+  "public-write",
+  "public-read",
   "old-key",
   "revoked-key-in-use",
   "incomplete",
@@ -64,7 +100,7 @@ export const findingCodes = [
 
 export interface Finding {
   readonly code: (typeof findingCodes)[number];
-  /** For an extra key, group, policy or right, its name in the store. */
+  /** For an extra key, group, policy or right, its name in the store. For public access, the bucket's. */
   readonly name?: string;
   /** For the column `STATUS`. */
   readonly summary: string;
@@ -80,6 +116,7 @@ export interface Unchecked {
     | "extras"
     | "other keys"
     | "bucket"
+    | "public access"
     | "Secret"
     | "entries"
     | "Pods"

@@ -10,7 +10,9 @@ import { hiddenOrValue, isHidden } from "../review/values";
 import { findingsOf } from "./findings";
 import { holdersOf, keysOf } from "./keys";
 import { Observer, type Observation } from "./observer";
+import { reachOf } from "./others";
 import { notesOfPods } from "./outdated-pods";
+import { judgePublicAccess } from "./public-access";
 import type { AccessStatus, Unchecked } from "./report";
 import { declaredRights, shownText, storedAccesses, type StoredAccess } from "./stored-access";
 
@@ -23,6 +25,8 @@ export interface StatusOptions {
   readonly now: number;
   /** @default all accesses of the state */
   readonly accesses?: readonly StoredAccess[];
+  /** Also lists the others who can reach each bucket, which can take several requests for each user of the store. */
+  readonly listsOthers?: boolean;
 }
 
 /**
@@ -32,7 +36,7 @@ export interface StatusOptions {
  */
 export function statusOf(
   resources: readonly ExportedResource[],
-  { ctx, now, accesses = storedAccesses(resources) }: StatusOptions,
+  { ctx, now, accesses = storedAccesses(resources), listsOthers = false }: StatusOptions,
 ): Promise<AccessStatus[]> {
   const observer = ctx && new Observer(ctx, resources);
   const queues = new Map<string, Semaphore>();
@@ -46,7 +50,16 @@ export function statusOf(
       const observed = await slots.run(async () =>
         ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
       );
-      return accessStatus(access, observed, now, mask);
+      const status = accessStatus(access, observed, now, mask);
+      if (!listsOthers) return status;
+      const responses = observed && (await observer?.reachOf(access, observed));
+      const explained = responses?.map((one) =>
+        isUnchecked(one) ? { ...one, reason: withoutRequest(mask(one.reason)) } : one,
+      );
+      return {
+        ...status,
+        reach: reachOf({ access, keys: status.keys }, storedAccesses(resources), explained ?? []),
+      };
     }),
   );
 }
@@ -78,12 +91,16 @@ function accessStatus(
     ...keyTimesOf(entry.outputs),
     usedBy: observed === undefined ? null : usersOf(access, observed),
     keys: keysOf(access, observed),
+    publicAccess: (observed?.publicAccess?.found ?? []).map(([, found]) => found),
   };
   return {
     ...status,
     findings: findingsOf(status, access, observed, now),
     allowed: [],
-    notes: observed === undefined ? [] : notesOfPods(access, observed),
+    notes:
+      observed === undefined
+        ? []
+        : [...judgePublicAccess(access, observed).notes, ...notesOfPods(access, observed)],
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,
       reason: withoutRequest(mask(one.reason)),
@@ -119,6 +136,10 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
     ...(observed?.extras?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => ["extras", why]),
     ["other keys", observed?.untracked],
     ["bucket", observed?.missingBuckets],
+    ...(observed?.publicAccess?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => [
+      "public access",
+      why,
+    ]),
     ["Secret", observed?.secret?.content],
     ...(observed?.secret?.edits?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => [
       "entries",

@@ -4,7 +4,7 @@ import { contractTraits, deploymentProperties } from "../../provider/contracts/t
 import { componentTypes, isAppComponent, resourceTypes, typeName } from "../../provider/models/descriptors";
 import { requireKnownFormat } from "../../provider/pulumi/state-format";
 import { readStoredOutputs } from "../../provider/plugin/stored-state";
-import { isRecord, mapValues, readList, readRecord } from "../../provider/util/values";
+import { isRecord, mapValues, readList, readRecord, readString } from "../../provider/util/values";
 import { withoutSecretWrappers, type ExportedResource } from "../exported-state";
 import {
   hasBundledDriver,
@@ -111,6 +111,26 @@ function entryOf(resource: ExportedResource): Entry {
   };
 }
 
+/** The providers have written the outputs, so they have the providers' types. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters
+export function typed<Outputs>({ outputs }: Pick<Entry, "outputs">): Outputs {
+  return outputs as Outputs;
+}
+
+export function isDatabase({ type }: Entry): boolean {
+  return typeName(type).startsWith("Deployment");
+}
+
+/** The main bucket of an access and its additional ones. `key` is the same for all accesses of a bucket. */
+export function bucketsOf(access: StoredAccess): { id: string; key: string; shown: string }[] {
+  const { outputs } = access.entry;
+  const rights = declaredRights(access);
+  return [rights, ...rights.additionalBuckets].map(({ bucket: shown }, index) => {
+    const own = { ...outputs, ...readRecord(readList(outputs["additionalBuckets"])[index - 1]) };
+    return { id: readString(own["bucketId"]), key: bucketKeyOf({ outputs: own }), shown };
+  });
+}
+
 function withBucketNames(outputs: Properties): Properties {
   const renamed = Object.entries(deploymentProperties).filter(([, name]) => name in outputs);
   return { ...outputs, ...Object.fromEntries(renamed.map(([own, name]) => [own, outputs[name]])) };
@@ -165,13 +185,12 @@ export interface DeclaredRights {
 export function declaredRights({ entry, bucket, source }: StoredAccess): DeclaredRights {
   const { shown } = entry;
   const at = (...paths: string[]) => shownText(shown, ...paths);
-  const isDatabase = typeName(entry.type).startsWith("Deployment");
   const state = { inputs: shown, outputs: shown };
   const hasDefault = hasBundledDriver(state) && !at("driver.contract")?.startsWith("cosi-2020");
-  const defaultMode = hasDefault ? (isDatabase ? "readwrite" : "rw") : null;
+  const defaultMode = hasDefault ? (isDatabase(entry) ? "readwrite" : "rw") : null;
   const mode = isAdopted(state)
     ? null
-    : (at(isDatabase ? "parameters.mode" : "parameters.accessMode") ?? defaultMode);
+    : (at(isDatabase(entry) ? "parameters.mode" : "parameters.accessMode") ?? defaultMode);
   const named = source === "controller" ? bucket?.shown : shown;
   const account = at("serviceAccount.name");
   return {

@@ -10,6 +10,7 @@ import { cosi202002 } from "./contracts/cosi-2020-02/services";
 import { cosi202007 } from "./contracts/cosi-2020-07/services";
 import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
 import { extensionService } from "./contracts/extension";
+import { reachService } from "./contracts/reach";
 import type { Driver } from "./core/driver";
 import { toDriverError } from "./core/store-error";
 import { storeProbe } from "./store-probe";
@@ -28,6 +29,7 @@ export function servicesOf(
     ...cosi202002(driver, calls),
     extensionService(driver, calls),
     accountService(driver.checks, calls),
+    reachService(driver, calls),
     deletionPolicyService(driver.buckets, calls),
   ];
   return { services, calls };

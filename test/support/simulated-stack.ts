@@ -50,6 +50,14 @@ export function useSimulatedStack(backend: Backend) {
     secrets: () => cluster.secrets(),
     state: () => stack.state(),
     backUp: () => stack.backUp(),
+    /** Deploys another stack on the same store and cluster, and returns its state. */
+    otherStack: async (name: string, program: readonly Declaration[]) => {
+      const other = await executor.createStack(name);
+      const variables = { ...store.variables, ...cluster.variables };
+      const { status, output } = await other.run({ command: "up", program: [driver, ...program], variables });
+      assert.equal(status, "succeeded", output);
+      return other.state();
+    },
     up: update("succeeded"),
     failingUp: update("failed"),
   };

@@ -6,6 +6,7 @@ import type { OidcSettings } from "../../../provider/contracts/extension/roles";
 import type { Extra, Inspection } from "../../common/account-service";
 import type { Listing } from "./listing";
 import type { AccessMode } from "./parameters";
+import type { ReachSources } from "./reach";
 import type { Accessors } from "./settings/accessors";
 import type { BucketSettings } from "./settings/bucket-settings";
 import type { Rule } from "./settings/lifecycle-rules";
@@ -23,6 +24,7 @@ export interface Backend {
   /** Absent if the store cannot exchange the token of a ServiceAccount for credentials. */
   readonly roles?: RoleStore;
   readonly listing: Listing;
+  readonly reach: ReachSources;
   /** Absent if `bucketOwner` is unsupported. */
   readonly owners?: BucketOwners;
   /** Selects the warnings about limits that the store does not enforce. */

@@ -9,6 +9,7 @@ import { Accounts, accountStore } from "./accounts";
 import { Buckets } from "./buckets";
 import { Emptyings } from "./emptyings";
 import { guardedBackend } from "./guarded-backend";
+import { findReach } from "./reach";
 import { RecentWrites } from "./recent-writes";
 import { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket } from "./names";
@@ -39,6 +40,7 @@ export interface Driver {
   >;
   readonly checks: AccountChecks;
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
+  reachOf(bucketId: string, options: { readonly withAccounts: boolean }): ReturnType<typeof findReach>;
   /** See `Backend.product`. */
   product(): Promise<string | undefined>;
   /** Identifies the AWS account, because all accounts share one address. Undefined for other stores. */
@@ -126,6 +128,7 @@ export function createDriver(
         get: async (...args) => (await connect()).settings.get(...args),
         update: async (...args) => (await connect()).settings.update(...args),
       },
+      reachOf: async (...args) => findReach((await connect()).backend, store, ...args),
       product: async () => (await connect()).backend.product,
       storeId: untilSuccess(() => awsAccountId(store, config)),
       async instanceIds() {

@@ -24,7 +24,10 @@ export async function findExtras(
 }
 
 /** The store's own message for a denial names the user, which would print one cause once for each account. */
-function whyUnchecked({ subject, permission }: ExtraSearch, error: unknown): Unchecked {
+export function whyUnchecked(
+  { subject, permission }: Pick<ExtraSearch, "subject" | "permission">,
+  error: unknown,
+): Unchecked {
   if (kindOf(error) === "permission-denied")
     return { reason: `the administrator may not list ${subject}; allow it ${permission}`, isPermanent: true };
   if (isUnsupported(error)) return { reason: `this store cannot list ${subject}`, isPermanent: true };

@@ -111,6 +111,7 @@ export function guardedBackend(backend: Backend): Backend {
     // Intents belong to creates, and give no access to a bucket.
     intents,
     listing: backend.listing,
+    reach: backend.reach,
     product: backend.product,
     unsupported: backend.unsupported,
     recordsAreOptional: backend.recordsAreOptional,

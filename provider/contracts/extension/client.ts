@@ -16,6 +16,10 @@ import {
   type UpdateBucketSettingsRequest,
   type UpdateDeploymentSettingsRequest,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import {
+  ReachServiceService as reachService,
+  type GetBucketReachRequest,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/reach";
 import type { Caller, CallTarget } from "../contract";
 import { method, type GeneratedMethod } from "../generated-method";
 
@@ -36,6 +40,7 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     listBucketAliases: (request: ListBucketAliasesRequest) => call(service.listBucketAliases, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),
+    getBucketReach: (request: GetBucketReachRequest) => call(reachService.getBucketReach, request),
     listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),
     inspectAccount: (request: InspectAccountRequest) => call(accountService.inspectAccount, request),
     repairAccount: (request: RepairAccountRequest) => call(accountService.repairAccount, request),

@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { rowOf, runStatus } from "../../support/cli/status";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { accessesIn, rowOf, runStatus } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("pulumi-cosi status of buckets and entries, on MinIO and an API server with a simulated engine", () => {
-  const { driver, store, cluster, state, up } = useSimulatedStack("minio");
+  const { driver, store, cluster, state, up, otherStack } = useSimulatedStack("minio");
   const namespace = "staging";
   const photos = (args: object = { bucketName: "photos" }) => [
     { type: "AppBucket", name: "photos", args: { driver, namespace, ...args } },
@@ -65,6 +66,101 @@ describe("pulumi-cosi status of buckets and entries, on MinIO and an API server 
     await expect("1 ConfigMap changed");
     await up(program, { refresh: true });
     await expect("0 ok");
+  });
+
+  /** As `mc anonymous set` does. */
+  function publish(...Action: string[]) {
+    const Statement = [
+      { Effect: "Allow", Principal: { AWS: ["*"] }, Action, Resource: ["arn:aws:s3:::photos/*"] },
+    ];
+    return s3Client(store().server).putBucketPolicy({
+      Bucket: "photos",
+      Policy: JSON.stringify({ Version: "2012-10-17", Statement }),
+    });
+  }
+
+  it("shows public reading, and reports public writing until the program declares it", async () => {
+    await up(photos());
+    await publish("s3:GetObject");
+    assert.match(await expect("0 ok"), /\nphotos: Note: Anyone can access bucket photos .*: read\.\n/);
+    await publish("s3:GetObject", "s3:PutObject");
+    assert.match(await expect("1 public write"), /: read, write\. .* declare it in settings\.policy/);
+    assert.equal((await status("--allow", "public-write:photos")).code, 0);
+    const { Policy: policy } = await s3Client(store().server).getBucketPolicy({ Bucket: "photos" });
+    await up(photos({ bucketName: "photos", settings: { policy } }));
+    await expect("0 ok");
+  });
+
+  it("reports public reading against publicRead: false, also after a refresh has copied the policy", async () => {
+    const program = photos({ bucketName: "photos", settings: { publicRead: false } });
+    await up(program);
+    await publish("s3:GetObject");
+    assert.match(await expect("1 public read"), /Run `pulumi up --refresh`/);
+    await up(program, { command: "refresh" });
+    await expect("1 public read");
+    await up(program, { refresh: true });
+    assert.doesNotMatch(await expect("0 ok"), /Anyone/);
+  });
+
+  it("lists who else can reach the bucket, and warns both stacks that a destroy would empty it", async () => {
+    const viewer = {
+      type: "AppBucketAccess",
+      name: "viewer",
+      args: { bucket: { $resource: "photos" }, namespace, accessMode: "ro" },
+    };
+    const owned = (deletionPolicy: string) => [
+      ...photos({ bucketName: "photos", deletionPolicy, settings: { emptyOnDelete: true } }),
+      viewer,
+    ];
+    await up(owned("Delete"));
+    const guest = await otherStack("guest", [
+      {
+        type: "AppBucket",
+        name: "inbox",
+        args: { driver, namespace, existingBucketId: "photos", accessMode: "wo", prefix: "in/" },
+      },
+    ]);
+    await admin().createUser("by-hand", "photos");
+    await admin().createUser("unrelated", "other");
+    const { code, out } = await status("photos");
+    assert.equal(code, 0, out);
+    assert.deepEqual(
+      /\nWHO .*\n([^]*?)\n\n/
+        .exec(out)?.[1]
+        ?.split("\n")
+        .map((line) => line.split(/ {2,}/)),
+      [
+        ["program/guest/inbox", "other stack", "write, delete in/*", "its account"],
+        ["by-hand", "not managed", "list, read, write, delete", 'policy "by-hand"'],
+        ["viewer", "this stack", "list, read", "its account"],
+      ],
+    );
+    assert.match(out, /\nNot listed: the root user/);
+    assert.match(
+      out,
+      /\nBucket photos has Delete with emptyOnDelete.* other stacks have keys for it: \S+guest\/inbox\./,
+    );
+    const guestsWarning = async () =>
+      accessesIn(
+        await withEnvironment({ ...store().variables, ...cluster().variables }, () =>
+          runStatus(guest, "inbox", "--json"),
+        ),
+      )[0]?.reach?.[0]?.warning;
+    assert.match((await guestsWarning()) ?? "", /^The owner of bucket photos has set Delete/);
+
+    await up(owned("Retain"));
+    assert.doesNotMatch((await status("photos")).out, /emptyOnDelete/);
+    assert.equal(await guestsWarning(), null);
+  });
+
+  it("does not call a lost bucket retained when it is recreated as advised", async () => {
+    await up(photos());
+    await admin().deleteBucket("photos");
+    const advice = await up(photos(), { command: "refresh" });
+    const [, urn = assert.fail(advice)] = /pulumi up --replace '(.*?)'/.exec(advice) ?? [];
+    assert.doesNotMatch(await up(photos(), { replace: urn }), /Retained/);
+    await expect("0 ok");
+    assert.match(await up([]), /Retained bucket photos/);
   });
 
   it("gives advice that works for an adopted bucket that is gone", async () => {

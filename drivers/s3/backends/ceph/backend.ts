@@ -9,6 +9,7 @@ import { CephBuckets } from "./buckets";
 import { cephEncryption, encryptionProblem } from "./encryption";
 import { cephListing } from "./listing";
 import { CephOwners } from "./owners";
+import { cephReach } from "./reach";
 import { cephRoles } from "./roles";
 import { CephUsers } from "./users";
 
@@ -19,12 +20,14 @@ export function cephBackend(context: BackendContext, admin: AdminApi): Backend {
   const buckets = new CephBuckets(store, api);
   const users = new CephUsers(api, store);
   const owners = new CephOwners(api, buckets);
+  const listing = cephListing(api, context);
   return {
     buckets,
     intents: userIntents(users, driver),
     users,
     roles: new IamRoles(context, cephRoles(store)),
-    listing: cephListing(api, context),
+    listing,
+    reach: cephReach(store, api, users, listing),
     owners,
     accessors: {
       policy: owners.policy,

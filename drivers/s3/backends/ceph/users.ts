@@ -75,7 +75,7 @@ export class CephUsers implements UserStore {
     const { uid } = (await this.#find(user)) ?? {};
     if (uid === undefined) return undefined;
     const info = await this.api.call("GET", "user", { uid });
-    const policies = await this.#policiesOf(uid);
+    const policies = await this.policiesOf(uid);
     const actual = statementsIn(policies.get(POLICY_NAME));
     const written = cephPolicy(permissions, []);
     const rights = comparePolicy(actual, written, [otherBucketsDenied(permissions)]);
@@ -97,14 +97,14 @@ export class CephUsers implements UserStore {
 
   async narrow(user: string, permissions: readonly Permission[]): Promise<void> {
     const { uid = await this.#uid(user) } = (await this.#find(user)) ?? {};
-    const actual = statementsIn((await this.#policiesOf(uid)).get(POLICY_NAME));
+    const actual = statementsIn((await this.policiesOf(uid)).get(POLICY_NAME));
     await this.#putPolicy(uid, narrowedPolicy(actual, cephPolicy(permissions, [])));
   }
 
   /** Ceph 16 erases a user's policies with the change that ends its key, so their restrictions cannot be kept. */
   async resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey> {
     const { uid = await this.#uid(user) } = (await this.#find(user)) ?? {};
-    const policies = await this.#policiesOf(uid);
+    const policies = await this.policiesOf(uid);
     if (policies.size === 0) {
       policies.set(POLICY_NAME, cephPolicy(permissions, [otherBucketsDenied(permissions)]));
       warnCaller(
@@ -127,7 +127,7 @@ export class CephUsers implements UserStore {
   }
 
   /** The documents of a user's policies, by name. */
-  async #policiesOf(UserName: string): Promise<Map<string, string>> {
+  async policiesOf(UserName: string): Promise<Map<string, string>> {
     const { iam } = this.store;
     try {
       const { PolicyNames = [] } =

@@ -9,6 +9,7 @@ import { GarageBuckets } from "./buckets";
 import { GarageCreates } from "./creates";
 import { garageListing } from "./listing";
 import { OwnershipKeys } from "./ownership";
+import { garageReach } from "./reach";
 import { garageUsers } from "./users";
 
 const MISSING_RIGHTS: Record<RightsParameter, string> = {
@@ -29,6 +30,7 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     intents: creates,
     users: garageUsers(api, context.store),
     listing: garageListing(api),
+    reach: garageReach(admin),
     product: "Garage",
     unsupported: {
       versioning: "Garage has no versioning",

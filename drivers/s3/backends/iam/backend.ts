@@ -12,6 +12,7 @@ import { managedPolicies } from "./managed-policies";
 import { IamOwners } from "./owners";
 import { COARSE_LIMITS } from "./policy";
 import { BucketQuotas } from "./quota";
+import { iamReach } from "./reach";
 import { IamRoles } from "./roles";
 import { IamUsers } from "./users";
 
@@ -22,6 +23,7 @@ export function iamBackend(context: BackendContext): Backend {
   const quotas = new BucketQuotas(store.s3);
   const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   const isEventuallyConsistent = isAmazon || hostedStore(config.s3Endpoint).isEventuallyConsistent === true;
+  const listing = iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined);
   return {
     isEventuallyConsistent,
     buckets: new (isAmazon ? AmazonBuckets : TaggedBuckets)(store, recent, isEventuallyConsistent),
@@ -34,7 +36,8 @@ export function iamBackend(context: BackendContext): Backend {
     }),
     users,
     roles: new IamRoles(context, managedPolicies(context)),
-    listing: iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined),
+    listing,
+    reach: iamReach(store, users, listing, { isAmazon }),
     owners: new IamOwners(users, lock, policyPartition(config), isEventuallyConsistent),
     product: isAmazon ? "Amazon S3" : undefined,
     unsupported: {

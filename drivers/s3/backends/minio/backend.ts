@@ -32,6 +32,7 @@ import {
   minioPolicy,
   warnOfUnenforcedLimits,
 } from "./policy";
+import { minioReach } from "./reach";
 import { MinioRoles } from "./roles";
 
 /** The groups of actions that only some releases know. */
@@ -47,6 +48,7 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     users,
     roles: new MinioRoles(context, api),
     listing: minioListing(store, api),
+    reach: minioReach(store, api),
     product: server,
     unsupported: {
       owner: `bucket owners are not supported on ${server}`,

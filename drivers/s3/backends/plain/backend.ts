@@ -6,6 +6,7 @@ import type { Backend, UserStore } from "../../core/backend";
 import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
+import { aclGrants } from "../holder-searches";
 import { listS3Buckets } from "../listed-buckets";
 import { PlainBuckets } from "./buckets";
 import { hostedStore } from "./hosted-stores";
@@ -41,6 +42,10 @@ export function plainBackend(context: BackendContext): Backend {
       buckets: () =>
         listS3Buckets(s3, { omitsPageSize: hosted.omitsPageSize, region: isAmazon ? region : undefined }),
       users: () => Readable.from([{ entries: [], incomplete: NO_USERS }]),
+    },
+    reach: {
+      searches: [aclGrants(s3)],
+      unlisted: [`keys, and public access that is set outside S3, because ${NO_USERS}`],
     },
     unsupported: buckets.unsupported,
     recordsAreOptional: true,

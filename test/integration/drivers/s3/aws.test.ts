@@ -434,6 +434,39 @@ describe("the driver's AWS path, on a fake of AWS that enforces the published po
     await assert.rejects(iamClient(aws.store).getUser({ UserName: account.accountId }), /NoSuchEntity/);
   });
 
+  it("finds a user that reaches a bucket through its group, or names the permission that it lacks", async () => {
+    await create();
+    const iam = iamClient(aws.store);
+    const allowing = (Action: string) =>
+      JSON.stringify({
+        Version: "2012-10-17",
+        Statement: [{ Effect: "Allow", Action, Resource: `arn:aws:s3:::${Bucket}/*` }],
+      });
+    const [UserName, GroupName] = ["analyst", "analysts"];
+    await iam.createUser({ UserName });
+    await iam.createGroup({ GroupName });
+    await iam.addUserToGroup({ UserName, GroupName });
+    await iam.putGroupPolicy({ GroupName, PolicyName: "reading", PolicyDocument: allowing("s3:GetObject") });
+    const { Policy } = await iam.createPolicy({
+      PolicyName: "writing",
+      PolicyDocument: allowing("s3:PutObject"),
+    });
+    await iam.attachGroupPolicy({ GroupName, PolicyArn: Policy?.Arn });
+    const target = { bucket: Bucket, subject: Bucket, driverName: "s3.pulumi-cosi.dev" };
+    const reach = () =>
+      extensionClient(connect(ctx, driver()), target).getBucketReach({
+        bucketId: Bucket,
+        withAccounts: true,
+      });
+    const analyst = (await reach()).holders.find(({ id }) => id === UserName);
+    assert.deepEqual(analyst?.permissions[0]?.rights, ["read", "write"]);
+    aws.forbidden = /^iam:ListGroupPolicies$/;
+    assert.match(
+      (await reach()).accountsUnchecked.at(-1)?.reason ?? "",
+      /may not list all users; allow it iam:/,
+    );
+  });
+
   it("has used every action of the published policy", function () {
     // With --grep, only some of the tests have run.
     if (count < (this.test?.parent?.tests.length ?? 0)) this.skip();

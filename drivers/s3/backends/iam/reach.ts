@@ -1,0 +1,136 @@
+import * as sdk from "@aws-sdk/client-iam";
+import type { Listing } from "../../core/listing";
+import type { Holder, HolderSearch, ReachSources } from "../../core/reach";
+import type { Store } from "../../core/store";
+import { isUnsupported, kindOf, unlessGone } from "../../core/store-error";
+import { isAccountName } from "../../core/user-names";
+import { UNLISTED_ROLES, aclGrants, holderWith, listedHolders } from "../holder-searches";
+import type { IamUsers } from "./users";
+
+/** SeaweedFS gives requests without credentials the rights of this user. */
+const ANONYMOUS = "anonymous";
+
+const PERMISSION =
+  "iam:ListUsers, and the iam:List* and iam:Get* actions for the policies of all users and groups";
+
+type NamedPolicy = readonly [name: string, document: string | undefined];
+
+/** AWS and SeaweedFS. A user has inline and attached policies, and so has each of its groups. */
+export function iamReach(
+  { s3, iam }: Store,
+  users: IamUsers,
+  listing: Listing,
+  { isAmazon }: { readonly isAmazon: boolean },
+): ReachSources {
+  async function holderOf(user: string, bucket: string, shared: SharedPolicies): Promise<Holder> {
+    const inline = (await users.policyNames(user).catch(withoutListing)) ?? [];
+    const policies: NamedPolicy[] = [];
+    for (const name of inline) policies.push([name, await users.policyOf(user, name)]);
+    const holder = holderWith(user, undefined, new Map([...policies, ...(await shared.of(user))]), bucket);
+    const needsRecord = holder.permissions.length > 0 && isAccountName(user);
+    return needsRecord ? { ...holder, record: await users.recordOf(user) } : holder;
+  }
+  const anonymous: HolderSearch = {
+    subject: `the policies of the user "${ANONYMOUS}"`,
+    permission: PERMISSION,
+    findsAnonymous: true,
+    async *find(bucket) {
+      if ((await unlessGone(iam.send(new sdk.GetUserCommand({ UserName: ANONYMOUS })))) === undefined) return;
+      const { permissions } = await holderOf(ANONYMOUS, bucket, new SharedPolicies(iam));
+      yield { source: `the rights of the store's user "${ANONYMOUS}"`, permissions };
+    },
+  };
+  const all: HolderSearch = {
+    subject: "all users",
+    permission: PERMISSION,
+    find(bucket) {
+      const shared = new SharedPolicies(iam);
+      return listedHolders(listing, bucket, async (user) =>
+        user === ANONYMOUS && !isAmazon ? [] : [await holderOf(user, bucket, shared)],
+      );
+    },
+  };
+  return {
+    searches: [aclGrants(s3), ...(isAmazon ? [] : [anonymous]), all],
+    unlisted: [
+      isAmazon
+        ? "the account's root user, access points and access grants"
+        : "service accounts of the users above",
+      UNLISTED_ROLES,
+      "the ACLs of objects",
+    ],
+  };
+}
+
+/** SeaweedFS 4.18 cannot list a user's policies, and returns all its rights under any name. */
+function withoutListing(error: unknown): string[] {
+  if (isUnsupported(error)) return ["inline"];
+  throw error;
+}
+
+/** Reads each attached policy and each group once, however many users have it. */
+class SharedPolicies {
+  readonly #read = new Map<string, Promise<NamedPolicy[]>>();
+
+  constructor(private readonly client: sdk.IAMClient) {}
+
+  async of(UserName: string): Promise<NamedPolicy[]> {
+    const { client } = this;
+    const attached = await pagesOf(sdk.paginateListAttachedUserPolicies({ client }, { UserName }));
+    const groups = await pagesOf(sdk.paginateListGroupsForUser({ client }, { UserName }));
+    const policies = await this.#attached(attached);
+    for (const { GroupName = "" } of groups.flatMap(({ Groups = [] }) => Groups))
+      policies.push(...(await this.#once(`group ${GroupName}`, () => this.#ofGroup(GroupName))));
+    return policies;
+  }
+
+  async #ofGroup(GroupName: string): Promise<NamedPolicy[]> {
+    const { client } = this;
+    const policies = await this.#attached(
+      await pagesOf(sdk.paginateListAttachedGroupPolicies({ client }, { GroupName })),
+    );
+    const inline = await pagesOf(sdk.paginateListGroupPolicies({ client }, { GroupName }));
+    for (const PolicyName of inline.flatMap(({ PolicyNames = [] }) => PolicyNames)) {
+      const { PolicyDocument } = await client.send(new sdk.GetGroupPolicyCommand({ GroupName, PolicyName }));
+      policies.push([`${GroupName}/${PolicyName}`, decoded(PolicyDocument)]);
+    }
+    return policies;
+  }
+
+  async #attached(
+    pages: readonly { AttachedPolicies?: sdk.AttachedPolicy[] | undefined }[],
+  ): Promise<NamedPolicy[]> {
+    const policies: NamedPolicy[] = [];
+    for (const { PolicyArn = "" } of pages.flatMap(({ AttachedPolicies = [] }) => AttachedPolicies)) {
+      const read = async (): Promise<NamedPolicy[]> => {
+        const { Policy } = await this.client.send(new sdk.GetPolicyCommand({ PolicyArn }));
+        const version = new sdk.GetPolicyVersionCommand({ PolicyArn, VersionId: Policy?.DefaultVersionId });
+        return [[PolicyArn, decoded((await this.client.send(version)).PolicyVersion?.Document)]];
+      };
+      policies.push(...(await this.#once(PolicyArn, read)));
+    }
+    return policies;
+  }
+
+  #once(key: string, read: () => Promise<NamedPolicy[]>): Promise<NamedPolicy[]> {
+    const policies = this.#read.get(key) ?? read();
+    this.#read.set(key, policies);
+    return policies;
+  }
+}
+
+/** A store without the call has no such objects. SeaweedFS reports a user of its configuration file as missing. */
+async function pagesOf<Page>(paginator: AsyncIterable<Page>): Promise<Page[]> {
+  const pages: Page[] = [];
+  try {
+    for await (const page of paginator) pages.push(page);
+  } catch (error) {
+    if (!isUnsupported(error) && kindOf(error) !== "not-found") throw error;
+  }
+  return pages;
+}
+
+/** AWS URL-encodes a document. Other stores do not. */
+function decoded(document: string | undefined): string | undefined {
+  return document?.startsWith("%") === true ? decodeURIComponent(document) : document;
+}

@@ -1,0 +1,96 @@
+// Finds out who can reach a bucket. Sends only read requests.
+import type {
+  BucketHolder,
+  GetBucketReachResponse,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/reach";
+import type { BucketPermission } from "../../../provider/contracts/extension/policy-rights";
+import type { Unchecked } from "../../common/account-service";
+import { DriverError } from "../../common/driver-error";
+import type { Backend } from "./backend";
+import { whyUnchecked } from "./extras";
+import { canBeBucket } from "./names";
+import { emptiesOnDelete } from "./parameters";
+import { getPolicy } from "./settings/accessors";
+import type { Store } from "./store";
+import { type Tags, TAG } from "./tags";
+import { accountUserName, isRoleName } from "./user-names";
+
+/** The ways in which a store gives access to a bucket, besides the bucket policy. */
+export interface ReachSources {
+  readonly searches: readonly HolderSearch[];
+  /** Who can have access although no search finds them. Each completes "Not listed:". */
+  readonly unlisted: readonly string[];
+}
+
+export interface HolderSearch {
+  /** For the message of a failure, such as `users`. */
+  readonly subject: string;
+  /** The permission that the administrator needs for it. */
+  readonly permission: string;
+  /** It can find anonymous access, so it runs even if the caller has not asked for accounts. */
+  readonly findsAnonymous?: true;
+  /** What it yields before it fails is still reported. */
+  readonly find: (bucket: string) => AsyncIterable<Holder>;
+}
+
+export interface Holder {
+  /** The name of a user or role, or the ID of a key. Absent for anonymous access. */
+  readonly id?: string;
+  readonly record?: Tags | undefined;
+  readonly source: string;
+  readonly permissions: BucketPermission[];
+}
+
+/** @throws DriverError `not-found` */
+export async function findReach(
+  { buckets, reach, unsupported }: Backend,
+  { s3 }: Store,
+  bucket: string,
+  { withAccounts }: { readonly withAccounts: boolean },
+): Promise<GetBucketReachResponse> {
+  const record = canBeBucket(bucket) ? await buckets.recordOf(bucket) : undefined;
+  if (record === undefined) throw new DriverError("not-found", "the store has no such bucket");
+  const anonymousUnchecked: Unchecked[] = [];
+  const accountsUnchecked = reach.unlisted.map((reason) => ({ reason, isPermanent: true }));
+  let policy = "";
+  try {
+    if (unsupported.policy === undefined) policy = await getPolicy(s3, bucket);
+  } catch (error) {
+    anonymousUnchecked.push(
+      whyUnchecked({ subject: "bucket policies", permission: "s3:GetBucketPolicy" }, error),
+    );
+  }
+  const holders: BucketHolder[] = [];
+  for (const search of reach.searches.filter(({ findsAnonymous }) => findsAnonymous ?? withAccounts)) {
+    try {
+      for await (const holder of search.find(bucket)) {
+        if (holder.permissions.length > 0) holders.push(toWire(holder));
+      }
+    } catch (error) {
+      (search.findsAnonymous ? anonymousUnchecked : accountsUnchecked).push(whyUnchecked(search, error));
+    }
+  }
+  const isDeletable = TAG.owner in record && !["Retain", "Released"].includes(record[TAG.policy] ?? "");
+  const isDeletedWithObjects = isDeletable && emptiesOnDelete(record);
+  return { policy, holders, anonymousUnchecked, accountsUnchecked, isDeletedWithObjects };
+}
+
+function toWire({ id, record = {}, source, permissions }: Holder): BucketHolder {
+  const {
+    [TAG.driver]: driver,
+    [TAG.account]: account,
+    [TAG.owner]: owner = "",
+    [TAG.origin]: origin = "",
+  } = record;
+  const foreign = { kind: "foreign", id: id ?? "", source, permissions, owner: "", origin: "" };
+  if (id === undefined) return { ...foreign, kind: "anonymous" };
+  if (driver === undefined || account === undefined) return foreign;
+  // A store may know the user by another form of its name than the grant has returned.
+  return {
+    ...foreign,
+    kind: "account",
+    id: isRoleName(id) ? id : accountUserName(driver, account),
+    owner,
+    origin,
+  };
+}

@@ -1,0 +1,114 @@
+// Reads what the statements of an S3 policy allow on one bucket. The result is an upper bound: conditions are reported
+// but not evaluated, and a denial counts only if it covers the whole bucket without a condition.
+import { isRecord, readRecord, tryParseRecord } from "../../util/values";
+
+export type PolicyStatement = Readonly<Record<string, unknown>>;
+
+/** Some rights on some objects of a bucket. */
+export interface BucketPermission {
+  /** In the order of {@link actionsOfRight}. */
+  readonly rights: string[];
+  /** A pattern of object names. `*` is the whole bucket. */
+  readonly objects: string;
+  readonly isConditional: boolean;
+}
+
+const actionsOfRight = {
+  list: ["ListBucket", "ListBucketVersions"],
+  read: ["GetObject", "GetObjectVersion"],
+  write: ["PutObject", "PutObjectAcl", "PutObjectTagging"],
+  delete: ["DeleteObject", "DeleteObjectVersion"],
+  configure: [
+    "PutBucketPolicy",
+    "DeleteBucketPolicy",
+    "PutBucketAcl",
+    "PutLifecycleConfiguration",
+    "DeleteBucket",
+  ],
+};
+
+export type BucketRight = keyof typeof actionsOfRight;
+export const bucketRights = Object.keys(actionsOfRight) as BucketRight[];
+
+/** The given rights on the whole bucket. Empty if there are none. */
+export function onWholeBucket(given: readonly BucketRight[]): BucketPermission[] {
+  const rights = bucketRights.filter((right) => given.includes(right));
+  return rights.length === 0 ? [] : [{ rights, objects: "*", isConditional: false }];
+}
+
+export function statementsOf(policy: unknown): PolicyStatement[] {
+  const document = typeof policy === "string" ? tryParseRecord(policy) : readRecord(policy);
+  return [document?.["Statement"]].flat().filter(isRecord);
+}
+
+/** Ignores the principals of the statements. */
+export function permissionsIn(statements: readonly PolicyStatement[], bucket: string): BucketPermission[] {
+  const scopesOf = (effect: string, action: string) =>
+    statements
+      .filter((statement) => statement["Effect"] === effect && hasAction(statement, `s3:${action}`))
+      .flatMap((statement) => scopesIn(statement, bucket, action.includes("Object")));
+  const isWhole = ({ objects, isConditional }: Scope) => objects === "*" && !isConditional;
+  const permissions = new Map<string, BucketPermission>();
+  for (const right of bucketRights) {
+    const scopes = actionsOfRight[right].flatMap((action) =>
+      scopesOf("Deny", action).some(isWhole) ? [] : scopesOf("Allow", action),
+    );
+    for (const scope of scopes.some(isWhole) ? scopes.filter(isWhole) : scopes) {
+      const key = JSON.stringify(scope);
+      const { rights = [] } = permissions.get(key) ?? {};
+      permissions.set(key, { rights: [...new Set([...rights, right])], ...scope });
+    }
+  }
+  return [...permissions.values()];
+}
+
+type Scope = Omit<BucketPermission, "rights">;
+
+function hasAction({ Action, NotAction }: PolicyStatement, action: string): boolean {
+  const isListed = (patterns: unknown) =>
+    textsIn(patterns).some((pattern) => matches(pattern.toLowerCase(), action.toLowerCase()));
+  return NotAction === undefined ? isListed(Action) : !isListed(NotAction);
+}
+
+function scopesIn(
+  { Resource, NotResource, Condition }: PolicyStatement,
+  bucket: string,
+  isOnObjects: boolean,
+): Scope[] {
+  const hasCondition = Object.keys(readRecord(Condition)).length > 0;
+  const covered = (resources: unknown) =>
+    textsIn(resources).flatMap((resource): Scope[] => {
+      const [name = "", ...path] = resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").split("/");
+      // A policy variable has a value only during a request.
+      const pattern = name.replace(/\$\{[^}]*\}/g, "*");
+      const objects = path.length > 0 ? path.join("/").replace(/\*+/g, "*") : undefined;
+      // MinIO and SeaweedFS take `bucket/*` to include the bucket itself.
+      const applies = isOnObjects ? objects !== undefined || name.endsWith("*") : (objects ?? "*") === "*";
+      if (!applies || !matches(pattern, bucket)) return [];
+      return [{ objects: objects ?? "*", isConditional: hasCondition || pattern !== name }];
+    });
+  if (NotResource === undefined) return covered(Resource);
+  const exceptions = covered(NotResource);
+  if (exceptions.some(({ objects }) => objects === "*")) return [];
+  return [{ objects: "*", isConditional: hasCondition || exceptions.length > 0 }];
+}
+
+/** Matches `*` and `?`. A regular expression could take exponential time on a foreign policy. */
+function matches(pattern: string, text: string): boolean {
+  let ends = [0];
+  for (const symbol of pattern) {
+    const [first] = ends;
+    if (first === undefined) return false;
+    ends =
+      symbol === "*"
+        ? Array.from({ length: text.length - first + 1 }, (_, skipped) => first + skipped)
+        : ends
+            .filter((at) => at < text.length && (symbol === "?" || text[at] === symbol))
+            .map((at) => at + 1);
+  }
+  return ends.includes(text.length);
+}
+
+export function textsIn(value: unknown): string[] {
+  return [value].flat().filter((item) => typeof item === "string");
+}
