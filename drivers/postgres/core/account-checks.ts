@@ -31,6 +31,10 @@ import { stableRoles } from "./stable-roles";
 /** The server checks the password before the connection limit, the privilege to connect and the database. */
 const AFTER_AUTHENTICATION = ["53300", "42501", "3D000"];
 
+const TRUSTED_HOST =
+  "the server does not ask this host for a password, because pg_hba.conf trusts it. The official image trusts loopback, " +
+  "where a port forward arrives. Replace trust with scram-sha-256 in the file's host lines, and run `SELECT pg_reload_conf()`";
+
 /** Lists, inspects and repairs logins. A repair covers only their memberships in the deployment's roles. */
 export class LoginChecks implements AccountChecks {
   constructor(
@@ -194,9 +198,7 @@ export class LoginChecks implements AccountChecks {
       if (!AFTER_AUTHENTICATION.includes(state))
         return { reason: reasonOf(error), isPermanent: state === "28000" };
     }
-    return asked.forPassword
-      ? "works"
-      : { reason: "the server does not ask this host for a password", isPermanent: true };
+    return asked.forPassword ? "works" : { reason: TRUSTED_HOST, isPermanent: true };
   }
 }
 

@@ -57,18 +57,33 @@ export class PostgresAdmin {
   }
 
   /** Runs an action while pg_hba.conf rejects a login, as it does outside the Pods' network. Needs a local server. */
-  async rejecting<T>(login: Login, action: () => Promise<T>): Promise<T> {
+  rejecting<T>(login: Login, action: () => Promise<T>): Promise<T> {
+    return this.#withRule(login, "reject", "28000", action);
+  }
+
+  /** Runs an action while pg_hba.conf asks a login for no password, as the official image does on loopback. */
+  trusting<T>(login: Login, action: () => Promise<T>): Promise<T> {
+    return this.#withRule({ ...login, password: "wrong" }, "trust", undefined, action);
+  }
+
+  /** @param code The result of the login while the rule is in force. */
+  async #withRule<T>(
+    login: Login,
+    method: string,
+    code: string | undefined,
+    action: () => Promise<T>,
+  ): Promise<T> {
     const [{ file, rules } = {}] = await this.query(
       "SELECT current_setting('hba_file') AS file, pg_read_file(current_setting('hba_file')) AS rules",
     );
-    const load = async (text: string, isRejected: boolean) => {
+    const load = async (text: string, hasRule: boolean) => {
       await this.query(
         `COPY (SELECT regexp_split_to_table(${escapeLiteral(text)}, '\\n')) TO ${escapeLiteral(String(file))};
           SELECT pg_reload_conf()`,
       );
-      while (((await this.errorCodeOf(login)) === "28000") !== isRejected) await setTimeout(50);
+      while (((await this.errorCodeOf(login)) === code) !== hasRule) await setTimeout(50);
     };
-    await load(`host all "${login.user}" all reject\n${String(rules)}`, true);
+    await load(`host all "${login.user}" all ${method}\n${String(rules)}`, true);
     return action().finally(() => load(String(rules), false));
   }
 

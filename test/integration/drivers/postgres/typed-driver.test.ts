@@ -248,6 +248,19 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       await destroy();
     });
 
+    it("names pg_hba.conf if it trusts the login, and repairs a changed password once it does not", async () => {
+      await run(driver());
+      const { login } = await secret();
+      await admin.query(`ALTER ROLE "${login.user}" PASSWORD 'other'`);
+      const status = await admin.trusting(login, async () => runStatus(await stack.state()));
+      assert.deepEqual([status.code, rowOf(status, "orders")["STATUS"]], [0, "unknown"], status.out);
+      assert.match(status.out, /pg_hba.conf trusts it.*Replace trust with scram-sha-256/);
+      assert.equal(rowOf(await runStatus(await stack.state()), "orders")["STATUS"], "key dead");
+      await refreshed();
+      assert.equal(await admin.errorCodeOf((await secret()).login), undefined);
+      await destroy();
+    });
+
     it("finds the login of a later rotation in an older state, and destroys it without a refresh", async () => {
       await run(driver());
       await stack.state();
