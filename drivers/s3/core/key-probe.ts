@@ -41,8 +41,9 @@ export async function tryKey(
   }
   // A store authenticates a request before it looks for the bucket or at the policy.
   if (error === undefined || kindOf(error) === "not-found") return "works";
+  // A 403 without the store's error code may come from a proxy, and says nothing about a write-only key.
   if (kindOf(error) === "permission-denied")
-    return permission.mode === "wo"
+    return permission.mode === "wo" && error instanceof Error && error.name === "AccessDenied"
       ? "works"
       : { reason: "the store denies it a listing of the bucket", isPermanent: true };
   return isRejection(error) ? "rejected" : { reason: reasonOf(error), isPermanent: false };

@@ -169,6 +169,20 @@ describe("a request that Garage rejects as AccessDenied", () => {
       await assertWorks(key);
     });
 
+    it("does not take a proxy's denial of a write-only key for Garage's", async () => {
+      const inbox = {
+        logicalName: "inbox",
+        bucketName: name,
+        bucketId: name,
+        parameters: { accessMode: "wo" },
+      };
+      access = new AccessStack({ driver: garageDriver(server.endpoint), ...inbox });
+      await access.up();
+      assert.equal((await status()).isUnchecked, false);
+      s3 = () => Promise.resolve({ status: 403, headers: {}, body: "Forbidden" });
+      assert.deepEqual(await status(), { code: 0, findings: [], isUnchecked: true });
+    });
+
     const obstacles: Record<string, Handler> = {
       "does not respond": () => Promise.reject(new Error("The connection is closed.")),
       "only denies the request": () => Promise.resolve({ status: 403, headers: {}, body: "Forbidden" }),

@@ -100,7 +100,7 @@ describe("a Garage cluster of two nodes, of which one is down", () => {
     await garage.cluster.recover();
     beginRun();
     const outputs = await buckets.update(wire(failure.properties), garage.inputs());
-    assert.equal((await garage.admin.bucketIds())?.length, 1);
+    assert.equal((await garage.admin.bucketIds()).length, 1);
     beginRun();
     await buckets.delete(outputs);
     await garage.assertNothingRemains();
