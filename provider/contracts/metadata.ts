@@ -126,6 +126,8 @@ export interface ExpectedStore {
   readonly owner: string;
   readonly bucketId?: string | undefined;
   readonly accountId?: string | undefined;
+  /** `<access key ID> <account ID>`. It finds a Garage key that has lost its name, which is the account's only other trace. */
+  readonly issuedKey?: string | undefined;
   /** Comma-separated values of {@link wrongStoreMetadata} that the user has accepted. */
   readonly accepted?: string | undefined;
   /** Asks whether the bucket or the account exists. */

@@ -17,6 +17,7 @@ import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
+import { withIssuedKey } from "./issued-key";
 import { isMisconfiguration, StoreWrites } from "./misconfiguration";
 import { OtherOwnerError, OwnerGuard, RetainedError, UnrecordedAccountError } from "./owner-guard";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
@@ -97,7 +98,7 @@ export class Calls {
       const trailers = new Metadata();
       const writes = new StoreWrites();
       const work = writes
-        .track(() => this.#handle(call, request, metadata, trailers))
+        .track(() => withIssuedKey(metadata, () => this.#handle(call, request, metadata, trailers)))
         .then(
           (response) => {
             this.log.info("call", line(status.OK));

@@ -101,7 +101,7 @@ export class StoreAccountChecks implements AccountChecks {
 
   /** The secret alone is no proof, because its key may belong to another user. */
   async #isKeyOf({ bucketId, accountId }: AccountName, key: AccessKey): Promise<boolean> {
-    if (isRoleName(accountId) || !(await this.backend.users.hasKey?.(accountId, key.id))) return false;
+    if (isRoleName(accountId) || !(await this.backend.users.hasKey(accountId, key.id))) return false;
     return authenticates(this.store, key, bucketId);
   }
 

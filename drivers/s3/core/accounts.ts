@@ -362,7 +362,7 @@ export class Accounts {
       return tags;
     }
     if (isUnrecorded(user, tags)) {
-      const step = isRoleName(user) ? undefined : await this.backend.users.removalStep?.(user);
+      const step = isRoleName(user) ? undefined : await this.backend.users.removalStep(user);
       throw new UnrecordedAccountError(step ?? `delete ${quote(user)} in the store`);
     }
     if (tags[TAG.driver] !== this.driver || tags[TAG.account] === undefined) {

@@ -156,11 +156,11 @@ export interface UserStore {
   /** Deletes a user with its keys and permissions. A missing user is no error. */
   remove(user: string): Promise<void>;
   /** True if an access key ID is one of the user's own. */
-  readonly hasKey?: ((user: string, keyId: string) => Promise<boolean>) | undefined;
+  hasKey(user: string, keyId: string): Promise<boolean>;
   /** Like {@link remove}, for a user without a record. Absent if `remove` deletes only what is part of the user. */
   readonly removeUnrecorded?: ((user: string, keyId: string) => Promise<void>) | undefined;
   /** The step with which an administrator deletes the user. It completes "To delete it,". */
-  readonly removalStep?: ((user: string) => Promise<string>) | undefined;
+  removalStep(user: string): Promise<string>;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
   removeUnused(user: string): Promise<void>;
 }

@@ -68,11 +68,11 @@ export function guardedBackend(backend: Backend): Backend {
     narrow: (user, permissions) => requireAccount(user).then(() => users.narrow(user, permissions)),
     resetKey: (user, permissions) => requireAccount(user).then(() => users.resetKey(user, permissions)),
     remove: (user) => requireAccount(user).then(() => users.remove(user)),
-    hasKey: (user, keyId) => requireAccount(user).then(() => users.hasKey?.(user, keyId) ?? false),
+    hasKey: (user, keyId) => requireAccount(user).then(() => users.hasKey(user, keyId)),
     removeUnrecorded:
       users.removeUnrecorded &&
       ((user, keyId) => requireAccount(user).then(() => users.removeUnrecorded?.(user, keyId))),
-    removalStep: users.removalStep?.bind(users),
+    removalStep: (user) => users.removalStep(user),
     removeUnused: (user) => requireAccount(user).then(() => users.removeUnused(user)),
   };
 

@@ -7,6 +7,7 @@ import { ownershipOf, storeOf, StoreGuard } from "../driver/store-record";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
+import { keyIn } from "./login";
 import { possibleFirstNames } from "./naming";
 import { rotatedName } from "./rotation";
 import type { AccessOutputs } from "./state";
@@ -73,12 +74,19 @@ function storeOfAccess(
 ): ExpectedStore | undefined {
   const recorded = storeOf(olds);
   // An adopted account has no record in any store.
-  if (recorded !== undefined || news === undefined || retainedAccount(olds) !== undefined) return recorded;
+  if (retainedAccount(olds) !== undefined) return recorded;
+  if (recorded !== undefined) return { ...recorded, issuedKey: issuedKeyOf(olds) };
+  if (news === undefined) return undefined;
   const [before, after] = [olds, news].map(({ driver }) => storeSetting(driver, "endpoint"));
   if (olds.accountId === null || before === undefined || before === after) return storeOfGrant(ctx, news);
   // Release 0.1.0 recorded no store, and the program has changed the endpoint. Expecting the old endpoint makes the driver
   // reject a store that lacks the account, so that the Secret does not get an address at which its key fails.
   return storeOf({ ...olds, __store: JSON.stringify({ address: before, principal: "" }) });
+}
+
+function issuedKeyOf({ granted, accountId }: AccessOutputs): string | undefined {
+  const { keyId } = keyIn(granted);
+  return keyId === "" || accountId === null || keyId === accountId ? undefined : `${keyId} ${accountId}`;
 }
 
 /** A rotation must grant in the store of the account that it replaces. A first grant must use the bucket's store. */

@@ -143,67 +143,68 @@ for (const name of STORE_NAMES) {
       await assertHealthy(stack);
     });
 
-    // A Garage key has no other credentials, and the test above covers all of its rights.
-    if (name !== "garage")
-      it("names each added key, group and policy with the step that ends it, and removes none", async () => {
-        const stack = await deploy("extras");
-        const names = await addExtras(store, name, accountOf(stack));
-        await stack.refresh();
-        const { warnings } = stack;
-        assert.equal(warnings.length, names.length, warnings.join("\n"));
-        for (const [index, extra] of names.entries())
-          assertCode(warnings[index], "AccountChanged", new RegExp(`has [^,]*${extra}`));
-        assert.equal(await stack.hasChanges(), false);
-        await stack.up({ revokeNotFound: "ignore" });
-        await stack.refresh();
-        assert.deepEqual(stack.warnings, warnings);
-        for (const warning of warnings.toReversed()) await followStep(store, name, warning);
-        await stack.refresh();
-        assert.doesNotMatch(stack.warnings.join(), /did not grant|KeyUnverified/);
-      });
+    it("names each added key, group and policy with the step that ends it, and removes none", async () => {
+      const stack = await deploy("extras");
+      const names = await addExtras(store, name, accountOf(stack));
+      await stack.refresh();
+      const { warnings } = stack;
+      assert.equal(warnings.length, names.length, warnings.join("\n"));
+      for (const [index, extra] of names.entries())
+        assertCode(warnings[index], "AccountChanged", new RegExp(`has [^,]*${extra}`));
+      assert.equal(await stack.hasChanges(), false);
+      await stack.up({ revokeNotFound: "ignore" });
+      await stack.refresh();
+      assert.deepEqual(stack.warnings, warnings);
+      for (const warning of warnings.toReversed()) await followStep(store, name, warning);
+      await stack.refresh();
+      assert.doesNotMatch(stack.warnings.join(), /did not grant|KeyUnverified/);
+    });
 
-    if (name !== "garage")
-      it("revokes an account without a record if the state's key authenticates as it", async () => {
-        const stack = await deploy("unrecorded");
-        const leaked = accountOf(stack);
-        await removeRecord(store, leaked);
-        await stack.refresh();
-        assertCode(stack.warnings.join(), "RecordMissing", "new trigger");
-        assert.equal(await stack.hasChanges(), false);
-        await stack.up({ rotation: { trigger: "leak-1", overlapHours: 0, whenInUse: "revoke" } });
-        await assert.rejects(s3Client(leaked).listBuckets({}), /InvalidAccessKeyId|No such key/);
-        await assertWorks(accountOf(stack));
-        await assertHealthy(stack);
-      });
+    it("revokes an account without a record if the state's key authenticates as it", async () => {
+      const stack = await deploy("unrecorded");
+      const leaked = accountOf(stack);
+      await removeRecord(store, leaked);
+      await stack.refresh();
+      assertCode(stack.warnings.join(), "RecordMissing", "new trigger");
+      assert.equal(await stack.hasChanges(), false);
+      await stack.up({ rotation: { trigger: "leak-1", overlapHours: 0, whenInUse: "revoke" } });
+      await assert.rejects(s3Client(leaked).listBuckets({}), /InvalidAccessKeyId|No such key/);
+      await assertWorks(accountOf(stack));
+      await assertHealthy(stack);
+    });
 
-    if (name !== "garage")
-      it("keeps an account without a record if the state's key proves nothing, and names the step", async () => {
-        const stack = await deploy("unproven");
-        const [key, stored] = [accountOf(stack), JSON.stringify(stack.outputs)];
-        await removeRecord(store, key);
-        const other = await driver.grant("unproven", "bystander");
-        const withKey = ({ accessKeyId, secretAccessKey }: typeof key) => {
-          const outputs = JSON.parse(stored) as { granted: { secrets: object } };
-          Object.assign(outputs.granted.secrets, {
-            accessKeyID: accessKeyId,
-            accessSecretKey: secretAccessKey,
-          });
-          return outputs;
-        };
-        let step = "";
-        for (const held of [other, { ...key, secretAccessKey: "an-earlier-secret" }]) {
-          stack.outputs = withKey(held);
-          await assert.rejects(stack.destroy(), (error) => {
-            assertCode((step = String(error)), "RecordMissing", "repeat the command");
-            return true;
-          });
+    it("keeps an account without a record if the state's key proves nothing, and names the step", async () => {
+      const stack = await deploy("unproven");
+      const [key, stored] = [accountOf(stack), JSON.stringify(stack.outputs)];
+      await removeRecord(store, key);
+      const other = await driver.grant("unproven", "bystander");
+      const withKey = ({ accessKeyId, secretAccessKey }: typeof key) => {
+        const outputs = JSON.parse(stored) as { granted: { secrets: object } };
+        Object.assign(outputs.granted.secrets, {
+          accessKeyID: accessKeyId,
+          accessSecretKey: secretAccessKey,
+        });
+        return outputs;
+      };
+      let step = "";
+      for (const held of [other, { ...key, secretAccessKey: "an-earlier-secret" }]) {
+        stack.outputs = withKey(held);
+        // On Garage, only the ID of its own key leads to a renamed account.
+        if (name === "garage" && held === other) {
+          await stack.destroy();
+          continue;
         }
-        await assert.doesNotReject(s3Client(key).listBuckets({}).catch(unlessDenied));
-        await followStep(store, name, step);
-        await stack.destroy();
-        await assertDenied(key);
-        await assertWorks(other);
-      });
+        await assert.rejects(stack.destroy(), (error) => {
+          assertCode((step = String(error)), "RecordMissing", "repeat the command");
+          return true;
+        });
+      }
+      await assert.doesNotReject(s3Client(key).listBuckets({}).catch(unlessDenied));
+      await followStep(store, name, step);
+      await stack.destroy();
+      await assertDenied(key);
+      await assertWorks(other);
+    });
 
     it("reports a disabled account, and leaves it disabled", async () => {
       const stack = await deploy("disabled");

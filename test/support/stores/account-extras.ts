@@ -28,6 +28,12 @@ export async function addExtras(
   const { accountId: UserName } = account;
   const iam = iamClient(store);
   const inline = () => iam.putUserPolicy({ UserName, PolicyName: "wide", PolicyDocument: allowEverything });
+  if (store.admin !== undefined) {
+    const own = await garageCall<{ name: string }>(store.admin, `GetKeyInfo?id=${account.accessKeyId}`);
+    return [
+      (await garageCall<{ accessKeyId: string }>(store.admin, "CreateKey", { name: own.name })).accessKeyId,
+    ];
+  }
   if (store.backend === "minio") {
     await joinMinioGroup(store, UserName, "the auditors");
     const service = { targetUser: UserName, accessKey: "by-hand", secretKey: "secret-of-by-hand" };
@@ -87,7 +93,7 @@ export async function joinMinioGroup(store: LocalStore, user: string, group: str
 export async function removeRecord(store: LocalStore, { accountId, accessKeyId }: Account): Promise<void> {
   const iam = iamClient(store);
   if (store.admin !== undefined)
-    await garageCall(store.admin, `UpdateKey?id=${accessKeyId}`, { name: "renamed" });
+    await garageCall(store.admin, `UpdateKey?id=${accessKeyId}`, { name: `renamed ${accountId}` });
   else if (store.backend === "minio")
     await adminClient(store, "minio")("PUT", "add-canned-policy", { name: accountId }, allowEverything);
   else if (store.backend === "ceph")
@@ -112,9 +118,11 @@ export async function followStep(store: LocalStore, name: StoreName | "aws", mes
   const [program, ...args] = words;
   const last = words.at(-1) ?? "";
   if (program === "radosgw-admin") return radosgwAdmin(store, name, args);
-  if (store.admin !== undefined && line.startsWith("garage key delete --yes "))
-    await garageCall(store.admin, `DeleteKey?id=${last}`);
-  else if (program === "aws") await awsIam(store, args);
+  if (store.admin !== undefined && line.startsWith("garage key delete --yes ")) {
+    const search = `GetKeyInfo?search=${encodeURIComponent(last)}`;
+    const { accessKeyId } = await garageCall<{ accessKeyId: string }>(store.admin, search);
+    await garageCall(store.admin, `DeleteKey?id=${accessKeyId}`);
+  } else if (program === "aws") await awsIam(store, args);
   else if (program === "s3.serviceaccount.delete")
     await iamCall(store, { Action: "DeleteServiceAccount", ServiceAccountId: last });
   else {

@@ -115,8 +115,8 @@ export class GarageApi {
     return list(await this.#get("ListKeys", {}));
   }
 
-  /** All keys with a label. Key names are not unique. */
-  async keys(label: string): Promise<GarageKey[]> {
+  /** All keys with a label, and the key `alsoId` whatever its name. Key names are not unique. */
+  async keys(label: string, alsoId?: string): Promise<GarageKey[]> {
     const all = await this.listKeys();
     if (all.length >= MAX_LISTED) {
       throw new DriverError(
@@ -124,7 +124,9 @@ export class GarageApi {
         `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED} keys, so the driver could miss one; delete unused keys`,
       );
     }
-    return all.filter((key) => labelOf(key) === label).map((key) => toKey(key, "id"));
+    return all
+      .filter((key) => labelOf(key) === label || stringMember(key, "id") === alsoId)
+      .map((key) => toKey(key, "id"));
   }
 
   async createKey(label: string, record: Tags): Promise<AccessKey> {

@@ -1,9 +1,12 @@
-import type { Inspection } from "../../../common/account-service";
+import type { Extra, Inspection } from "../../../common/account-service";
+import { issuedKeyId } from "../../../common/calls/issued-key";
 import { DriverError } from "../../../common/driver-error";
+import { command, quote } from "../../../common/text";
 import type { AccessKey, Permission, UserStore } from "../../core/backend";
 import { tryKey } from "../../core/key-probe";
 import type { Store } from "../../core/store";
 import { TAG } from "../../core/tags";
+import { accountUserName } from "../../core/user-names";
 import { list, member, stringMember } from "../admin-api";
 import { type GarageApi, type GarageKey, createdAt } from "./api";
 import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
@@ -13,12 +16,19 @@ import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
  * further keys with that label, so each grant, reset and revoke deletes all of them.
  */
 export function garageUsers(api: GarageApi, store: Store): UserStore {
-  const ownKeys = async (user: string) => (await api.keys(user)).filter(({ record }) => TAG.driver in record);
+  // The name of a key holds both its label and its record, so a renamed key is found only by its ID.
+  const keysOf = async (user: string) =>
+    (await api.keys(user, issuedKeyId(user))).filter(
+      (key) => key.label === user || !isOfOtherAccount(key, user),
+    );
+  const ownKeys = async (user: string) => (await keysOf(user)).filter(({ record }) => TAG.driver in record);
+  const mainKey = async (user: string) => {
+    const keys = await keysOf(user);
+    const issued = keys.find(({ id }) => id === issuedKeyId(user));
+    return issued ?? keys.find(({ record }) => TAG.driver in record) ?? keys[0];
+  };
   return {
-    async recordOf(user) {
-      const records = (await api.keys(user)).map(({ record }) => record);
-      return records.find((record) => TAG.driver in record) ?? records[0];
-    },
+    recordOf: async (user) => (await mainKey(user))?.record,
     create: () => Promise.resolve(true),
     setRecord: () => Promise.resolve(),
     async issueKey(user, { bucket, mode, record, isNew }) {
@@ -51,7 +61,10 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
         keys.find(({ id, isReplaced }) => id === key.id && !isReplaced) ?? (await currentKey(api, keys));
       if (own === undefined) return undefined;
       const info = await api.keyInfo(own.id, true);
+      // If the caller's key is gone, the other one may be its successor from a later state.
+      const others = own.id === key.id ? keys.filter((other) => other !== own) : [];
       return {
+        searches: [{ subject: "keys", permission: "ListKeys", find: () => others.map(secondKey) }],
         key: await stateOf(store, info, key, permissions),
         rights: await compareRights(api, info, permissions),
       };
@@ -68,7 +81,28 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
     resetKey: async (user) => resetKey(api, await ownKeys(user)),
     remove: async (user) => api.deleteKeys(await ownKeys(user)),
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
+    hasKey: async (user, keyId) => (await keysOf(user)).some(({ id }) => id === keyId),
+    removeUnrecorded: async (user, keyId) =>
+      api.deleteKeys((await keysOf(user)).filter(({ id }) => id === keyId)),
+    async removalStep(user) {
+      // The caller masks the ID of its key. Garage also takes a name, and rejects one that several keys have.
+      const key = await mainKey(user);
+      return deletionOf(key === undefined ? user : stringMember(await api.keyInfo(key.id), "name"));
+    },
   };
+}
+
+function isOfOtherAccount({ record }: GarageKey, user: string): boolean {
+  const driver = record[TAG.driver];
+  return driver !== undefined && accountUserName(driver, record[TAG.account] ?? "") !== user;
+}
+
+function secondKey({ id }: GarageKey): Extra {
+  return { kind: "key", name: id, description: `the second key ${quote(id)}`, remedy: deletionOf(id) };
+}
+
+function deletionOf(idOrName: string): string {
+  return `run ${command`garage key delete --yes ${idOrName}`}`;
 }
 
 function asFlags(rights: readonly string[]): Record<string, true> {

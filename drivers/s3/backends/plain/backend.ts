@@ -81,4 +81,6 @@ const noUsers: UserStore = {
   resetKey: rejectAccount,
   remove: rejectAccount,
   removeUnused: rejectAccount,
+  hasKey: rejectAccount,
+  removalStep: rejectAccount,
 };

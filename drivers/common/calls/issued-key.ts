@@ -1,0 +1,18 @@
+import { AsyncLocalStorage } from "node:async_hooks";
+import type { Metadata } from "@grpc/grpc-js";
+import { storeMetadata } from "../../../provider/contracts/metadata";
+import { readString, tryParseRecord } from "../../../provider/util/values";
+
+const running = new AsyncLocalStorage<string>();
+
+/** Runs a call with the `ExpectedStore.issuedKey` in its metadata. */
+export function withIssuedKey<T>(metadata: Metadata, call: () => T): T {
+  const expected = tryParseRecord(metadata.get(storeMetadata)[0]?.toString());
+  return running.run(readString(expected?.["issuedKey"]), call);
+}
+
+/** The ID of the key that the running call's state has for an account. It identifies the key, but proves nothing. */
+export function issuedKeyId(accountId: string): string | undefined {
+  const [keyId, account] = running.getStore()?.split(" ") ?? [];
+  return account === accountId ? keyId : undefined;
+}
