@@ -83,9 +83,10 @@ export const statusCommand: Command = {
     const allow = parseAllowed(values.allow);
 
     const view = { now: Date.now(), offline: values.offline, screen: terminal.screen };
-    // One after the other, because each may have to ask for the passphrase.
-    const { resources, accesses: all } = await readState(values, terminal);
-    const ctx = await contextFor(values, terminal);
+    const reading = readState(values, terminal);
+    // Both run Pulumi. If they ran together in a terminal, each would ask for the passphrase.
+    if (terminal.askSecret !== undefined) await reading;
+    const [{ resources, accesses: all }, ctx] = await Promise.all([reading, contextFor(values, terminal)]);
     const accesses = name === undefined ? all : named(all, name);
     const checked = await statusOf(resources, {
       ctx,

@@ -192,7 +192,10 @@ export class Observer {
     const declaredUsers = isUnchecked(observed.holders) ? [] : await this.#workloads.usersOf(secret);
     const result = { ...observed, currentKey: account.name, declaredUsers };
     if (isUnchecked(observed.content)) return result;
-    return { ...result, edits: await findEdits(await this.#connect(secret.kubernetes ?? {}), written) };
+    return {
+      ...result,
+      edits: await findEdits(await this.#connect(secret.kubernetes ?? {}), written, observed.live?.object),
+    };
   }
 
   /** Unlike the pool, this remembers a failure, so that a cluster that is down costs one wait. */

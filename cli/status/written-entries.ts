@@ -4,7 +4,7 @@ import type { KubernetesClient } from "../../provider/kubernetes/client";
 import { addedKeyIn, decoded, secretFormat } from "../../provider/kubernetes/data-object-format";
 import { stringsAt } from "../../provider/kubernetes/fields";
 import { KubernetesError } from "../../provider/kubernetes/kubernetes-error";
-import { configMapKind, secretKind } from "../../provider/kubernetes/object";
+import { configMapKind, pathOf, secretKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import { typeName } from "../../provider/models/descriptors";
 import { CosiError } from "../../provider/util/errors";
 import { readList, readString, readStringMap } from "../../provider/util/values";
@@ -18,15 +18,19 @@ export interface EditedObject {
   readonly keys: readonly string[];
 }
 
-/** @param written The resources of the state that write a Secret or a ConfigMap. */
+/**
+ * @param written The resources of the state that write a Secret or a ConfigMap.
+ * @param known A Secret that has just been read, which saves a request.
+ */
 export async function findEdits(
   client: KubernetesClient,
   written: readonly Entry[],
+  known: KubernetesObject | undefined,
 ): Promise<{ readonly found: EditedObject[]; readonly unchecked: Unknown[] }> {
   const [found, unchecked]: [EditedObject[], Unknown[]] = [[], []];
   for (const entry of written) {
     try {
-      const edited = await compare(client, entry);
+      const edited = await compare(client, entry, known);
       if (edited.keys.length > 0) found.push(edited);
     } catch (error) {
       if (!(error instanceof CosiError)) throw error;
@@ -39,10 +43,17 @@ export async function findEdits(
   return { found, unchecked };
 }
 
-async function compare(client: KubernetesClient, { type, outputs, shown }: Entry): Promise<EditedObject> {
+async function compare(
+  client: KubernetesClient,
+  { type, outputs, shown }: Entry,
+  known: KubernetesObject | undefined,
+): Promise<EditedObject> {
   const kind = typeName(type) === "ConfigMap" ? "ConfigMap" : "Secret";
   const reference = { namespace: readString(outputs["namespace"]), name: readString(outputs["name"]) };
-  const object = await client.get(kind === "Secret" ? secretKind : configMapKind, reference);
+  const isKnown = kind === "Secret" && known !== undefined && pathOf(known.metadata) === pathOf(reference);
+  const object = isKnown
+    ? known
+    : await client.get(kind === "Secret" ? secretKind : configMapKind, reference);
   const live = kind === "Secret" && object ? decoded(secretFormat, object) : stringsAt(object, "data");
   // A refresh copies the cluster's values into the state. Until the next update, only its notes show the edits.
   const notes = readList(outputs["drift"]).map(String);

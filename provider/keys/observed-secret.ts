@@ -13,6 +13,8 @@ import type { WaitingKey } from "./waiting-key";
 
 export interface SecretObservation {
   readonly content: "current" | "otherKey" | "missing" | Unknown;
+  /** Absent if the Secret does not exist or could not be read. */
+  readonly live?: LiveSecret | undefined;
   /** The running Pods, by the name of the account or of a waiting key. */
   readonly holders: ReadonlyMap<string, readonly SecretUser[]> | Unknown;
   /** The running Pods that started before the Secret had the current key, and that hold no waiting key. */
@@ -42,8 +44,8 @@ export async function observeSecret(
     .then((listed) => Promise.all(listed.secrets.map(withLive)))
     .catch(unknown);
   return isUnchecked(secrets)
-    ? { content, holders: secrets }
-    : { content, ...sortPods(account, situations, secrets) };
+    ? { content, live, holders: secrets }
+    : { content, live, ...sortPods(account, situations, secrets) };
 }
 
 /** `status` judges a key as an update of the access would. */

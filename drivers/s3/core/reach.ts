@@ -41,15 +41,15 @@ export interface Holder {
   readonly permissions: BucketPermission[];
 }
 
-/** @throws DriverError `not-found` */
+/** The caller has checked that the bucket exists. For one that does not, the searches report their failures. */
 export async function findReach(
   { buckets, reach, unsupported }: Backend,
   { s3 }: Store,
   bucket: string,
   { withAccounts }: { readonly withAccounts: boolean },
 ): Promise<GetBucketReachResponse> {
-  const record = canBeBucket(bucket) ? await buckets.recordOf(bucket) : undefined;
-  if (record === undefined) throw new DriverError("not-found", "the store has no such bucket");
+  if (!canBeBucket(bucket)) throw new DriverError("not-found", "the store has no such bucket");
+  const record = (withAccounts ? await buckets.recordOf(bucket) : undefined) ?? {};
   const anonymousUnchecked: Unchecked[] = [];
   const accountsUnchecked = reach.unlisted.map((reason) => ({ reason, isPermanent: true }));
   let policy = "";

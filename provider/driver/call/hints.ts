@@ -10,6 +10,7 @@ type Hints = Partial<Record<Verb, string>> & { readonly other: string };
 const log = "the driver's log";
 const checkLog = `Check ${log}.`;
 const retry = "Fix the reported problem, then retry.";
+const checkStore = "Check that the store is running and reachable.";
 const checkDriver = "Check that the driver is running and can reach its store.";
 /** These requests come from the state or have no arguments, so the user cannot correct them. */
 const storedRequestHints = {
@@ -153,7 +154,8 @@ export function withAdvice(
     const step = nameTaken(terms, advice).replace(/^./, (letter) => letter.toUpperCase());
     return `${bare}. ${verb === "create" ? `${step}.` : general}`;
   }
-  const isFiller = hint === retry || (hint === undefined && codesWithOwnAdvice.includes(code));
+  const isFiller =
+    hint === retry || hint === checkStore || (hint === undefined && codesWithOwnAdvice.includes(code));
   // The clause that names the owner's stack follows a semicolon too, but is no advice.
   return isFiller && /; (?!stack ")/.test(cause) ? `${cause}.` : `${cause}. ${general}`;
 }
@@ -200,7 +202,7 @@ export async function withOutput(
   }
   // The driver has responded, so it is running.
   if (code === status.UNAVAILABLE && output.hidesLog && bundledMessage.test(reason))
-    return { ...failure, hint: failure.hint ?? "Check that the store is running and reachable." };
+    return { ...failure, hint: failure.hint ?? checkStore };
   const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
   if (hintForChildProcess(advice, []) === undefined) return failure;
   if (output.hidesLog) return { ...failure, hint: retry };

@@ -120,26 +120,48 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
       assert.match(role, /^a, b, c and 1 more: Failed to check Secret, Pods: .*403/);
     });
 
-    it("waits once for a store that is down, and prints one line", async () => {
+    it("lists the stack's other accesses without the store", async () => {
       await up([...photos(), ...readers]);
+      const { out } = await status({}, "photos", "--offline");
+      assert.match(
+        out,
+        /\na +this stack +rw +the program\nb .*\nc .*\n\nNot listed: anyone outside this stack/,
+      );
+    });
+
+    it("waits once for a store and a cluster that are down, and prints one line for each", async () => {
+      await up([...photos(), ...readers]);
+      // More accesses than the command checks at a time.
+      const entries = await state();
+      const resources = Array.from({ length: 10 }, (_, copy) =>
+        entries.map((entry) => ({ ...entry, urn: `${entry.urn}${copy}`, parent: undefined })),
+      ).flat();
       const down = createServer((_request, response) => response.writeHead(503).end());
       await once(down.listen(0, "127.0.0.1"), "listening");
+      const address = `127.0.0.1:${(down.address() as AddressInfo).port}`;
+      const { kubeconfig } = cluster().issuer.plane;
+      const KUBECONFIG = path.join(path.dirname(kubeconfig), "down");
+      fs.writeFileSync(KUBECONFIG, fs.readFileSync(kubeconfig, "utf8").replace(/127\.0\.0\.1:\d+/, address));
       const variables = {
-        S3_DRIVER_S3_ENDPOINT: `http://127.0.0.1:${(down.address() as AddressInfo).port}`,
+        ...store().variables,
+        KUBECONFIG,
+        S3_DRIVER_S3_ENDPOINT: `http://${address}`,
         PULUMI_COSI_TRACE: "1",
       };
-      const result = await status(variables).finally(() => down.close());
+      const result = await withEnvironment(variables, () => runStatus(resources)).finally(() => down.close());
       const lines = result.err.trimEnd().split("\n");
       assert.equal(lines.filter((line) => /UNAVAILABLE .* attempt 1 /.test(line)).length, 1, result.err);
       assert.deepEqual(
         lines.filter((line) => !line.startsWith("rpc ")),
         [],
       );
-      assert.equal(result.code, 3);
+      const [ofStore = "", ofCluster = "", ...others] = causesIn(result);
+      assert.deepEqual([result.code, others], [3, []], result.out);
       assert.match(
-        causesIn(result).join("\n"),
-        /^a, b, c and 1 more: Failed to check .*: the store returned 503 .*\. Check that the store is running and reachable\.$/,
+        ofStore,
+        / and 37 more: Failed to check key.*: the store returned 503 .*\. Check that the store is running and reachable\.$/,
       );
+      assert.match(ofCluster, / and 37 more: Failed to check Secret, Pods: /);
     });
   });
 

@@ -235,6 +235,17 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       await destroy();
     });
 
+    it("says which roles status does not list for a database", async () => {
+      await run(driver());
+      const { code, out } = await runStatus(await stack.state(), "orders");
+      assert.equal(code, 0, out);
+      assert.match(
+        out,
+        /\nFound no others who can reach orders-\w+\.\n\nNot listed: roles that the driver did not create/,
+      );
+      await destroy();
+    });
+
     it("leaves a login that pg_hba.conf rejects unknown, and the exit code of status at 0", async () => {
       await run(driver());
       const { login } = await secret();
