@@ -32,6 +32,7 @@ Options:
   --out <file>           Output file (default: standard output)
   --access               Draw who may do what: Secrets, keys with their rights, and buckets
   --order                Draw only the destroy steps
+  --compact              Use the program's names, and leave out IDs, frames and destroy steps
   --all                  Do not collapse four or more similar resources into one
   -h, --help             Show this help
 
@@ -44,6 +45,7 @@ const flags = {
   out: { type: "string" },
   access: { type: "boolean", default: false },
   order: { type: "boolean", default: false },
+  compact: { type: "boolean", default: false },
   all: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -62,8 +64,9 @@ export const graphCommand: Command = {
     if (format !== "mermaid" && format !== "svg") {
       throw new UsageError(`Invalid --format ${JSON.stringify(format)}. Use one of: mermaid, svg.`);
     }
-    if (values.access && values.order)
-      throw new UsageError("--access and --order draw different pictures. Pass one of them.");
+    const [picture, other] = (["access", "order", "compact"] as const).filter((name) => values[name]);
+    if (other !== undefined)
+      throw new UsageError(`--${picture} and --${other} draw different pictures. Pass one of them.`);
     const resources = readResources(...(await readStackSource(source, terminal, exportState)));
     const diagram = values.access ? accessDiagram(resources) : buildDiagram(buildGraph(resources), values);
     if (diagram.boxes.length === 0) throw new InputError("The stack has no buckets, databases or keys.");
@@ -74,9 +77,15 @@ export const graphCommand: Command = {
   },
 };
 
-function buildDiagram(graph: StackGraph, { order, all }: { order: boolean; all: boolean }): Diagram {
+function buildDiagram(
+  graph: StackGraph,
+  { order, compact, all }: Record<"order" | "compact" | "all", boolean>,
+): Diagram {
   if (graph.nodes.length === 0) throw new InputError("The stack has no pulumi-cosi resources.");
-  if (!order) return dependencyDiagram(all ? { ...graph, more: new Map() } : collapseSimilar(graph));
+  if (!order) {
+    const shown = all ? { ...graph, more: new Map() } : collapseSimilar(graph);
+    return dependencyDiagram(shown, compact ? "compact" : "full");
+  }
   if (graph.nodes.every(({ onDestroy }) => onDestroy === undefined)) {
     throw new InputError(
       "--order needs the unchanged resources too. Use pulumi preview --json --show-sames.",

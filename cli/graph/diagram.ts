@@ -1,4 +1,5 @@
 import { printable } from "../printable";
+import { nameOfUrn } from "../review/resources";
 import type { CollapsedGraph } from "./collapse";
 import type { Change } from "./resources";
 import type { Node, StackGraph } from "./stack-graph";
@@ -35,18 +36,22 @@ export interface Diagram {
   readonly arrows: readonly Arrow[];
 }
 
-/** Draws the dependencies. Each box shows what a destroy does to it, and in which step. */
-export function dependencyDiagram({ nodes, edges, more }: CollapsedGraph): Diagram {
+/** Draws the dependencies. A full box shows what a destroy does to it, and in which step. */
+export function dependencyDiagram(
+  { nodes, edges, more }: CollapsedGraph,
+  style: "full" | "compact" = "full",
+): Diagram {
   const ids = new Map(nodes.map(({ id }, index) => [id, `n${index + 1}`]));
   const frames = new Map<string, Frame>();
   const boxes = nodes.map((node): Box => {
-    const title = frameTitle(node);
+    // Frames widen the picture and make arrows cross, so a compact box names its own place.
+    const title = style === "full" ? frameTitle(node) : undefined;
     const frame =
       title === undefined ? undefined : (frames.get(title) ?? { id: `g${frames.size + 1}`, title });
     if (frame !== undefined) frames.set(frame.title, frame);
     return {
       id: ids.get(node.id) ?? node.id,
-      lines: linesOf(node, more.get(node.id)),
+      lines: (style === "full" ? linesOf : compactLinesOf)(node, more.get(node.id)),
       shape: boxShape(node),
       change: node.change,
       losesData: [node.onDestroy, node.onUpdate].some((onDestroy) => onDestroy?.effect === "deletes-data"),
@@ -80,6 +85,29 @@ function linesOf(node: Node, more: string | undefined): string[] {
     ...(onUpdate === undefined ? [] : [`up: ${onUpdate.text}`]),
     ...(onDestroy === undefined ? [] : [`destroy ${onDestroy.step}: ${onDestroy.text}`]),
   ];
+}
+
+/**
+ * Buckets, accounts and workloads often have generated names, so they get their names in the program. The effect of a
+ * destroy is shown only if it deletes data or retains something, and without its reason.
+ */
+function compactLinesOf(node: Node, more: string | undefined): string[] {
+  const { id, details, onDestroy } = node;
+  const place = frameTitle(node);
+  const name = boxShape(node) === "object" ? node.name : nameOfUrn(id);
+  const lines = linesOf(
+    {
+      ...node,
+      name,
+      details: place === undefined ? details : [place, ...details],
+      account: undefined,
+      onDestroy: undefined,
+    },
+    more,
+  );
+  if (onDestroy?.effect !== "deletes-data" && onDestroy?.effect !== "keeps") return lines;
+  const effect = onDestroy.text.replace(/ \(.*\)/, "");
+  return [...lines, `destroy: ${node.role === "bucket" ? effect.replace(`the ${node.kind}`, "it") : effect}`];
 }
 
 function boxShape({ role, kind }: Node): Shape {

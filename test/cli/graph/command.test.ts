@@ -38,6 +38,18 @@ describe("pulumi-cosi graph", () => {
     assert.ok(page.includes(`\n\`\`\`mermaid\n${(await graph(["-"], state)).out}\`\`\`\n`));
   });
 
+  it("draws the program's names with --compact, and still says which data a destroy deletes", async () => {
+    const claims = stateOf([
+      { name: "photos", namespace: "shop", protect: true },
+      { name: "kept", namespace: "shop", policy: "Retain" },
+    ]);
+    const { out } = await graph(["-", "--compact"], claims);
+    assert.match(out, /"bucket photos<br\/>at rgw.example.com<br\/>destroy: DELETES it; blocked by protect"/);
+    assert.match(out, /"bucket kept<br\/>at rgw.example.com<br\/>destroy: keeps it"/);
+    assert.match(out, /"BucketAccess kept<br\/>namespace shop".*classDef loss/s);
+    assert.doesNotMatch(out, /bucket-photos|ba-photos|destroy \d|subgraph/);
+  });
+
   it("writes SVG, optionally to a file", async () => {
     const out = path.join(folder, "picture.svg");
     const ended = await graph([path.join(folder, "state.json"), "--format", "svg", "--out", out]);
@@ -88,6 +100,7 @@ describe("pulumi-cosi graph", () => {
     [["a", "b"], /Unexpected argument "b"/],
     [["a", "--", "--stack", "x"], /a file or arguments for pulumi/],
     [["--format", "png"], /--format "png".*: mermaid, svg/],
+    [["--compact", "--order"], /--order and --compact draw different pictures/],
     [["--colour"], /--colour/],
     [["-"], /Nothing is piped in/],
   ] as const) {
