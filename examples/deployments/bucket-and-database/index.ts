@@ -4,14 +4,15 @@ import * as cosi from "pulumi-cosi";
 
 const { BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
 const { DeploymentAccess, DeploymentAccessClass, DeploymentClass, DeploymentRequest } = cosi.deployment;
+const config = new pulumi.Config();
 
 // Reads the administrator's key from STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY.
 const store = new cosi.Driver("store", {
-  s3: { endpoint: new pulumi.Config().require("endpoint"), credentialsFromEnv: "STORE" },
+  s3: { endpoint: config.require("endpoint"), credentialsFromEnv: "STORE" },
 });
+// Reads the administrator's login from DB_USER and DB_PASSWORD.
 const postgres = new cosi.Driver("postgres", {
-  contract: "deployment.v1alpha1",
-  command: ["deployment-driver-postgres"],
+  postgres: { ...config.requireObject<cosi.PostgresServerArgs>("postgres"), credentialsFromEnv: "DB" },
 });
 
 const buckets = new BucketClass("buckets", { driver: store, deletionPolicy: "Delete" });

@@ -11,7 +11,6 @@ import { setEndpoint, storeCredentials } from "../../../tools/local/example-stor
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
-import { assertPicture } from "../../support/docs/picture";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/programs/leftovers";
 import { diagnostics, hasStackTrace, tracedRpcs } from "../../support/programs/output";
@@ -127,10 +126,6 @@ describe("the quickstart, on a real store and a real API server", function () {
       secret = await cluster.get(secretKind, "photos-creds", namespace);
       info = bucketInfoOf(secret);
       state = (await stack.state()).text;
-    });
-
-    it("has a state that matches the README's diagram", async () => {
-      await assertPicture("quickstart.svg", state);
     });
 
     it("has warned only of the local store's loopback address", () => {

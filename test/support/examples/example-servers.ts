@@ -51,7 +51,8 @@ export class ExampleServers {
     this.#stacks.push(stack);
     // The frozen examples configure the driver through its variables.
     if (!example.startsWith("cosi-2020")) await setEndpoint(stack, this.store);
-    for (const [key, value] of Object.entries(config)) await stack.succeed(["config", "set", key, value]);
+    for (const [key, value] of Object.entries(config))
+      await stack.succeed(["config", "set", "--plaintext", key, value]);
     return stack;
   }
 

@@ -55,13 +55,20 @@ describe("the example of a bucket and a database, on real backends and a real AP
     ({ store, admin, cluster } = servers);
     contents = await PostgresContents.of(postgres);
     objects = new ExampleObjects(cluster, [...deploymentKinds, ...objectStorageKinds]);
-    stack = await servers.stackOf(example, {}, { ...storeCredentials(store), ...postgres.environment });
+    const administrator = { DB_USER: postgres.user, DB_PASSWORD: postgres.password };
+    stack = await servers.stackOf(
+      example,
+      { postgres: address() },
+      { ...storeCredentials(store), ...administrator },
+    );
     const timeline = await Timeline.start(cluster.client, cluster.plane.kubeconfig, "default", watched);
     up = await stack.up();
     events = await timeline.texts();
     env = await environment();
   });
   after(() => Promise.all([servers.stop(), postgres.stop()]));
+
+  const address = () => JSON.stringify({ host: postgres.host, port: postgres.port, sslMode: "disable" });
 
   const workload = async (): Promise<KubernetesObject> => {
     const [found] = await cluster.client.list(workloadKind, { namespace: "shop" });
@@ -109,7 +116,10 @@ describe("the example of a bucket and a database, on real backends and a real AP
   });
 
   it("has a state that matches the diagram in its documentation", async () => {
-    await assertPicture("bucket-and-database.svg", (await stack.state()).text);
+    const state = (await stack.state()).text
+      .replaceAll(`"host": "${postgres.host}"`, '"host": "db.example.com"')
+      .replaceAll(`"port": ${postgres.port}`, '"port": 5432');
+    await assertPicture("bucket-and-database.svg", state, ["--compact"]);
   });
 
   it("gives one workload everything it needs for both in its environment", async () => {
@@ -156,10 +166,10 @@ describe("the example of a bucket and a database, on real backends and a real AP
     }
   });
 
-  it("has an empty second preview without the cluster, the database server or the store's key", async () => {
+  it("has an empty second preview without the cluster or the administrators' credentials", async () => {
     const variables = {
       ...(await cluster.unreachable(stack.environment.folder)),
-      PGHOST: "nowhere.invalid",
+      DB_PASSWORD: "",
       STORE_SECRET_ACCESS_KEY: "",
     };
     const preview = await stack.succeed(["preview", "--expect-no-changes"], variables);
@@ -173,6 +183,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     const other = await Stack.create({ source: afterExample(example, parts) }, quickProgram);
     try {
       await setEndpoint(other, store);
+      await other.succeed(["config", "set", "--plaintext", "postgres", address()]);
       const variables = await cluster.unreachable(other.environment.folder);
       const preview = await other.succeed(["preview"], { ...variables, PULUMI_COSI_TRACE: "1" });
       assert.deepEqual(tracedRpcs(preview), []);
