@@ -42,6 +42,20 @@ export class Cli {
       console.log(` ${line}`);
   }
 
+  /** Runs `status` and prints its table. @throws Error if it has a finding, or a check could not run. */
+  async showStatus(stack: Stack): Promise<void> {
+    const table = await step(
+      "pulumi-cosi status",
+      async () => {
+        const { code, text } = await this.#run(stack, process.execPath, [pulumiCosi, "status"]);
+        if (code !== 0) throw new Error(`status exited with ${code ?? "a signal"}.`);
+        return text;
+      },
+      { writes: this.verbose },
+    );
+    if (!this.verbose) console.log(table.trimEnd().replaceAll(/\n+/g, "\n").replaceAll(/^/gm, "  "));
+  }
+
   /** Runs `review` and prints its findings of data loss. @throws Error unless it fails because of them. */
   async expectDataLoss(stack: Stack): Promise<void> {
     const args = ["review", "--fail-on", "data-loss"];

@@ -1,6 +1,7 @@
 /**
- * Deploys an AppBucket on a real API server and store, uses and rotates its key, reviews a rename, destroys the stack
- * and verifies that nothing is left. options.ts describes the arguments.
+ * Creates one bucket and adopts another on a real API server and store. Then uses and rotates a key, prints the status,
+ * reviews a rename, destroys the stack and verifies that only the adopted bucket is left. options.ts describes the
+ * arguments.
  */
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
@@ -16,6 +17,7 @@ import { administratorOf, type Administrator } from "../local/stores/administrat
 import { step } from "../setup/progress.mjs";
 import { onShutdown } from "../setup/shutdown.mjs";
 import { Cli } from "./cli";
+import { createExistingBucket, type ExistingBucket } from "./existing-bucket";
 import { createNamespace } from "./namespace";
 import { readDemoOptions } from "./options";
 import { headline, printTable } from "./output";
@@ -78,9 +80,11 @@ async function main(): Promise<void> {
   };
   const namespace = await createNamespace(controlPlane.kubeconfig);
   undoAtExit(servers, namespace.remove);
+  const existing = await createExistingBucket(`${namespace.name}-archive`, store, servers.admin);
+  undoAtExit(servers, existing.remove);
 
   const app = await openStack({ source: "" }, servers);
-  const bucket = await showAppBucket(app, namespace.name, servers);
+  const bucket = await showAppBucket(app, namespace.name, existing, servers);
   if (options.claims) await showClaims(servers);
   if (options.keep) await waitForInterrupt(app, controlPlane, store);
 
@@ -90,6 +94,7 @@ async function main(): Promise<void> {
     deployed.delete(stack);
   }
   await verifyCleanup(servers, namespace.name, bucket);
+  await check("the adopted bucket still has its object", async () => JSON.stringify(await existing.read()));
   console.log();
   if (!options.claims)
     console.log(
@@ -99,7 +104,12 @@ async function main(): Promise<void> {
 }
 
 /** @returns the name of the bucket. */
-async function showAppBucket(stack: Stack, namespace: string, servers: Servers): Promise<string> {
+async function showAppBucket(
+  stack: Stack,
+  namespace: string,
+  existing: ExistingBucket,
+  servers: Servers,
+): Promise<string> {
   const { store, api } = servers;
   let inputs: ProgramInputs = {
     store,
@@ -107,28 +117,35 @@ async function showAppBucket(stack: Stack, namespace: string, servers: Servers):
     deployment: options.claims,
     name: "photos",
     trigger: "first",
+    existingBucket: existing.name,
   };
   const edit = (changes: Partial<ProgramInputs>) => {
     inputs = { ...inputs, ...changes };
     stack.write(withoutNodes + appProgram(inputs));
   };
-  const startWorkload = async () => Workload.fromEnvironment(await api.secretData(namespace, "photos"));
+  const startWorkload = async (secret: string) =>
+    Workload.fromEnvironment(await api.secretData(namespace, secret));
 
-  headline("One declaration gives an application a bucket, a key and a Secret");
+  headline("A new and an existing bucket, each with a key and a Secret");
   console.log(`${appProgram(inputs)}\n`);
   edit({});
-  await cli.upWithSteps(stack);
+  await cli.pulumi(stack, "up");
 
-  headline("A client with only the variables from the Secret");
-  const first = await startWorkload();
+  headline("Clients with only the variables from a Secret");
+  const first = await startWorkload("photos");
   await useBucket(first, servers);
+  const archive = await startWorkload("archive");
+  await check("reads the adopted bucket with its own Secret", async () =>
+    JSON.stringify(await archive.read(existing.objectKey)),
+  );
 
   headline('Rotate the key: change the trigger to "second"');
   edit({ trigger: "second" });
   await cli.upWithSteps(stack);
-  const second = await startWorkload();
+  const second = await startWorkload("photos");
   await check("the new key reads the object", async () => JSON.stringify(await second.read(objectKey)));
   await check("the old key is revoked", () => first.expectRevoked(objectKey));
+  await cli.showStatus(stack);
 
   headline('Stop data loss in review: rename "photos" to "pictures"');
   edit({ name: "pictures" });
@@ -137,7 +154,7 @@ async function showAppBucket(stack: Stack, namespace: string, servers: Servers):
   edit({ name: "photos" });
   await cli.pulumi(stack, "preview");
 
-  for (const workload of [first, second]) workload.close();
+  for (const workload of [first, second, archive]) workload.close();
   return second.bucket;
 }
 
@@ -223,8 +240,12 @@ async function verifyCleanup({ api, admin }: Servers, namespace: string, appBuck
       return "none";
     });
   await expectNone(
-    "Secrets of the AppBucket",
-    api.count(`/api/v1/namespaces/${namespace}/secrets?fieldSelector=metadata.name=photos`),
+    "Secrets of the AppBuckets",
+    withPrefix(
+      api.table(`/api/v1/namespaces/${namespace}/secrets`).then((rows) => rows.map(([name = ""]) => name)),
+      "photos",
+      "archive",
+    ),
   );
   if (options.claims) {
     const names = cosiKinds.map(async (kind) =>
@@ -235,7 +256,7 @@ async function verifyCleanup({ api, admin }: Servers, namespace: string, appBuck
       Promise.all(names).then((lists) => lists.flat()),
     );
   }
-  await expectNone("buckets in the store", withPrefix(admin.buckets(), "bucket-", appBucket));
+  await expectNone("new buckets in the store", withPrefix(admin.buckets(), "bucket-", appBucket));
   await expectNone("users in the store", withPrefix(admin.users(), "cosi-"));
 }
 

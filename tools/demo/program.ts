@@ -9,6 +9,8 @@ export interface ProgramInputs {
   /** The name of the AppBucket. */
   readonly name: string;
   readonly trigger: string;
+  /** The bucket to adopt. */
+  readonly existingBucket: string;
 }
 
 const DEPLOYMENT = `
@@ -24,7 +26,10 @@ new k8s.apps.v1.Deployment("web", {
 });`;
 
 /** The source of the program that the demo prints and deploys. */
-export function appProgram({ store, namespace, deployment, name, trigger }: ProgramInputs): string {
+export function appProgram(inputs: ProgramInputs): string {
+  const { store, namespace, deployment, name, trigger, existingBucket } = inputs;
+  // Without a workload that has the podAnnotations, a new trigger warns unless Pulumi may restart the Secret's users.
+  const restart = deployment ? "" : " restartWorkloads: true,";
   const bucket = `import * as cosi from "pulumi-cosi";
 
 const namespace = "${namespace}";
@@ -33,8 +38,9 @@ const driver = new cosi.Driver("store", {
 });
 const photos = new cosi.AppBucket("${name}", {
   namespace, driver, deletionPolicy: "Delete", settings: { emptyOnDelete: true },
-  rotation: { trigger: "${trigger}" },
-});`;
+  rotation: { trigger: "${trigger}" },${restart}
+});
+new cosi.AppBucket("archive", { namespace, driver, existingBucketId: "${existingBucket}" });`;
   return withStoreInputs(
     deployment ? `import * as k8s from "@pulumi/kubernetes";\n${bucket}${DEPLOYMENT}` : bucket,
     store,

@@ -44,10 +44,17 @@ function runDemo(
   });
 }
 
+function assertAdoptionAndStatus(text: string): void {
+  assert.match(text, /✓ reads the adopted bucket with its own Secret: "old data"/);
+  assert.match(text, /^ *archive .* ok\n *photos .* ok$/m);
+  assert.match(text, /✓ pulumi destroy.*✓ the adopted bucket still has its object: "old data"/s);
+  assert.doesNotMatch(text, /warning/i);
+}
+
 describe("npm run demo", function () {
   this.timeout(600_000);
 
-  it("shows a rotation and a review in two screens, without the Kubernetes plugin", async () => {
+  it("shows an adoption, a rotation, the status and a review in two screens, without the Kubernetes plugin", async () => {
     const { code, text } = await runDemo(withoutSetup, {
       [providedToolsVariable]: [...toolsOfDemo({}), storeTools.seaweedfs].join(","),
     });
@@ -60,6 +67,7 @@ describe("npm run demo", function () {
     assert.match(text, /✓ the new key reads the object: "hello".*\n✓ the old key is revoked/);
     assert.match(text, /exit code 1.*\n.*bucket photos-\w+ is deleted/);
     assert.match(text, /✓ users in the store: none/);
+    assertAdoptionAndStatus(text);
     assert.match(text, /--claims` compiles/);
     assert.ok(text.split("\n").length <= 60, text);
   });
@@ -77,7 +85,8 @@ describe("npm run demo", function () {
     assert.match(text, /✓ cannot write to another bucket: AccessDenied/);
     assert.match(text, /23 unchanged/);
     assert.match(text, /✓ COSI objects in the cluster: none/);
-    assert.match(text, /✓ buckets in the store: none/);
+    assert.match(text, /✓ new buckets in the store: none/);
+    assertAdoptionAndStatus(text);
     assert.match(text, /✓ users in the store: none/);
   });
 
@@ -87,6 +96,7 @@ describe("npm run demo", function () {
     assert.equal(code, 0, text);
     assert.match(text, /✓ S3 store: Garage \d/);
     assert.match(text, /^Updating \(test\):$/m);
+    assertAdoptionAndStatus(text);
     assert.match(text, /✓ reads it: "hello"/);
     assert.match(text, /✓ users in the store: none/);
   });
