@@ -26,7 +26,9 @@ async function runMocked(program: string, preview: boolean) {
 
 describe("the documented programs under pulumi-cosi/testing", () => {
   const [smallest = ""] = new Page("docs/without-kubernetes.md").programs();
-  const [first = "", onKubernetes = "", ...others] = new Page("README.md").programs();
+  const readme = new Page("README.md");
+  const [first = ""] = readme.blocks("ts");
+  const [onKubernetes = ""] = new Page("docs/app-bucket.md").blocks("ts");
   const count = (types: string[], type: string) => types.filter((each) => each === type).length;
 
   it("runs the first programs up to their last resource", async () => {
@@ -36,7 +38,7 @@ describe("the documented programs under pulumi-cosi/testing", () => {
       const types = await runMocked(onKubernetes, preview);
       assert.deepEqual([count(types, "Secret"), count(types, "Deployment")], [1, 1]);
     }
-    for (const program of others) assert.notDeepEqual(await runMocked(program, false), []);
+    assert.equal(count(await runMocked(readme.programs()[0] ?? "", false), "Secret"), 3);
   });
 
   it("runs the recipes, with a Secret for every AppBucket and AppBucketAccess", async () => {

@@ -15,7 +15,7 @@ import { assertWorks } from "../stores/probes";
 import { ProjectStack } from "./project-stack";
 
 export const [smallestProgram = ""] = new Page("docs/without-kubernetes.md").blocks("ts");
-export const [, kubernetesProgram = ""] = new Page("README.md").blocks("ts");
+export const [kubernetesProgram = ""] = new Page("docs/app-bucket.md").blocks("ts");
 
 /** Creates a project below `parent` and installs the package in it. @returns The project's folder. */
 export async function installProject(parent: string, spec: string, ...options: string[]): Promise<string> {
@@ -67,7 +67,7 @@ export async function keyInSecret(cluster: Cluster, name: string, namespace: str
   };
 }
 
-/** Runs the README's Kubernetes program in a project against a real store and API server, and uses its Secret. */
+/** Runs the documented program with a Deployment in a project against a real store and API server, and uses its Secret. */
 export async function assertKubernetesProgramWorks(folder: string): Promise<void> {
   const stack = await ProjectStack.at(folder, path.dirname(process.execPath));
   const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: true })]);

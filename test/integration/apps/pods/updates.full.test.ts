@@ -18,7 +18,7 @@ const root = join(__dirname, "..", "..", "..", "..");
 
 const driver = `const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });`;
 
-/** The README's program. Each argument is source code. */
+/** The program of docs/app-bucket.md. Each argument is source code. */
 const appBucket = (args: string, { options = "{}", web = "{}" } = {}) => `${driver}
 const photos = new cosi.AppBucket("photos", { namespace, driver, ${args} }, ${options});
 deployment("web", photos, ${web});

@@ -1,0 +1,70 @@
+import assert from "node:assert/strict";
+import { execFileSync } from "node:child_process";
+import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
+import { startLocalStore } from "../../../tools/local/store";
+import type { LocalStore } from "../../../tools/local/store-access";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { provideTool } from "../../../tools/toolchain/toolchain";
+import { reviewOf } from "../../support/cli/review";
+import { Page, readFile } from "../../support/docs/page";
+import { Cluster } from "../../support/kubernetes/cluster";
+import { keyInSecret } from "../../support/packaging/readme-program";
+import { quickProgram } from "../../support/programs/program";
+import { Stack } from "../../support/stack";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+
+describe("the README's three uses", function () {
+  this.timeout(300_000);
+  const readme = new Page("README.md");
+  const [program = ""] = readme.programs();
+  const cleanups: (() => unknown)[] = [];
+  let store: LocalStore;
+  let cluster: Cluster;
+  let stack: Stack;
+
+  before(async () => {
+    store = await startLocalStore("seaweedfs");
+    cleanups.unshift(() => store.stop());
+    cluster = await Cluster.start({ controllerManager: false });
+    cleanups.unshift(() => cluster.stop());
+    await cluster.createNamespace("shop");
+    const variables = { ...cluster.variables, ...storeCredentials(store), ...quickProgram };
+    stack = await Stack.create({ source: withEndpoint(program, store) }, variables);
+    cleanups.unshift(() => stack.remove());
+    await stack.up();
+  });
+  after(async () => {
+    for (const cleanup of cleanups) await cleanup();
+  });
+
+  it("shows what kubectl prints for the claim and the access", async function () {
+    const kubectl = await skipIfUnavailable(this, "kubectl", provideTool("kubectl"));
+    const [command = "", ...shown] = (readme.blocks("console")[0] ?? "").split("\n");
+    const args = command.replace("$ kubectl ", "").split(" ");
+    const printed = execFileSync(kubectl.path, args, {
+      env: { ...stack.environment.env, ...cluster.variables },
+      encoding: "utf8",
+    });
+    const stable = (text: string) => text.replaceAll(/\d+s$/gm, "<age>");
+    assert.equal(stable(printed), stable(shown.join("\n")), printed);
+  });
+
+  it("gives the team's component a bucket with versioning", async () => {
+    const { bucket } = await keyInSecret(cluster, "reports", "shop");
+    assert.equal((await s3Client(store).getBucketVersioning({ Bucket: bucket })).Status, "Enabled");
+  });
+
+  it("quotes the pull-request job's comment on the removal of the claim", async () => {
+    stack.write(withEndpoint(program, store).replaceAll(/^.*new Bucket(Claim|Access)\(.*$/gm, ""));
+    const args = ["preview", "--json", "--show-replacement-steps", "--show-sames"];
+    const preview = await stack.succeed(args, { STORE_ACCESS_KEY_ID: "", STORE_SECRET_ACCESS_KEY: "" });
+    const [, failOn = ""] = /--fail-on (\S+)/.exec(readFile("examples/ci/github/preview.yml")) ?? [];
+    const { code, out } = await reviewOf(
+      ["-", "--fail-on", failOn],
+      preview.replaceAll(store.endpoint, "https://s3.example.com"),
+    );
+    assert.equal(code, 1, out);
+    const quoted = readme.text.match(/^>.*\n/gm) ?? assert.fail("the README quotes no comment");
+    assert.ok(out.startsWith(quoted.join("").replaceAll(/^> ?/gm, "")), out);
+  });
+});
