@@ -1,6 +1,6 @@
 import type { Run } from "./model/world";
 
-/** The classes of a sequence's results, worst first. CONTRIBUTING.md defines them. */
+/** The classes of a sequence's results, worst first. docs/development/sequences.md defines them. */
 export const findingClasses = ["harm", "dead end", "safe stop", "wording"] as const;
 export type FindingClass = (typeof findingClasses)[number];
 

@@ -2,8 +2,8 @@ import type { Platform } from "./platform";
 import type { NoRelease, Release } from "./release";
 
 /*
- * Names of files, formats and checksum files as each project's release scripts make them. CONTRIBUTING.md has them as a
- * table.
+ * Names of files, formats and checksum files as each project's release scripts make them. docs/development/tools.md
+ * has them as a table.
  */
 
 /** Operating system and architecture, as Go calls them. */

@@ -175,8 +175,8 @@ describe("tool releases", () => {
     }
   });
 
-  it("are listed in CONTRIBUTING.md with the checksum that is verified", async () => {
-    const table = await readFile("CONTRIBUTING.md", "utf8");
+  it("are listed in docs/development/tools.md with the checksum that is verified", async () => {
+    const table = await readFile("docs/development/tools.md", "utf8");
     for (const tool of Object.values(tools)) {
       const release = tool.release("linux-x64");
       const row = table.split("\n").find((line) => line.startsWith("|") && line.includes(`\`${tool.name}\``));
