@@ -96,6 +96,9 @@ describe("a Garage cluster of two nodes, of which one is down", () => {
     await garage.killOne();
     beginRun();
     const failure = await failedResource(buckets.create(garage.inputs(2)));
+    // Only a repeated attempt finds the key that the first one has left, and could go on to the bucket.
+    beginRun();
+    await failedResource(buckets.update(wire(failure.properties), garage.inputs(2)));
     assert.deepEqual(await garage.admin.contents(), { buckets: [], keys: ["cosi-bucket:photos"] });
     await garage.cluster.recover();
     beginRun();
