@@ -100,10 +100,18 @@ export function requireOwnedByUid(
   owner: { kind: string; name: string; uid: string },
 ): void {
   if (isOwnedByUid(object, owner.uid)) return;
+  // After the import of an older state, the object can belong to a namesake of the owner that no state has. Nothing will
+  // remove the finalizers for that namesake, so a plain delete would hang.
+  const { ownerReferences = [], finalizers = [] } = object.metadata;
+  const isLeftOver = ownerReferences.some(
+    ({ kind: ownerKind, name }) => ownerKind === owner.kind && name === owner.name,
+  );
+  const release =
+    isLeftOver && finalizers.length > 0 ? `remove its finalizers (${finalizers.join(", ")}) and ` : "";
   throw new RejectedError(
     "ForeignObject",
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
-      `ownerReference has its UID ${owner.uid}). Choose another name, or delete it first.`,
+      `ownerReference has its UID ${owner.uid}). Choose another name, or ${release}delete it first.`,
   );
 }
 

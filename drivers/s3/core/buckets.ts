@@ -398,7 +398,8 @@ export class Buckets {
       }
       throw new DriverError(
         "failed-precondition",
-        `it was not created by driver "${this.driver}" (tag ${TAG.driver}); delete it in the store`,
+        `it was not created by driver "${this.driver}" (tag ${TAG.driver}); if nothing needs its data, delete it ` +
+          "in the store; to keep it, remove the resource with pulumi state delete",
       );
     }
     const guard = OwnerGuard.current();

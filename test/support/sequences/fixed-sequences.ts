@@ -255,6 +255,14 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the revert of a move between two stores whose buckets have the same name and are not empty": `minio minio
     staging declare-drivers; staging add slot=a unprotected bucket=photos delete; staging up-once
     staging change-driver slot=a to=next; staging up`,
+  "the removal of a bucket whose copy in another store has no record, and is adopted": `minio minio
+    staging add slot=a bucket=logs delete=emptying; staging up
+    staging move-store copy=objects; staging readopt slot=a other-driver; staging up-accepting-store`,
+  "the import of a state from before the Secret of a claim's access was replaced": `minio minio
+    staging add-claim slot=a access=rw; staging up
+    staging change-bucket slot=a bucket=photos; staging up; staging import-state age=1`,
+  "an expiry on a claim in a store without tags": `plain plain
+    staging add-claim slot=a; staging up; staging set slot=a setting=expire-tmp; staging up`,
   "an alias that is added only after the failed move to a parent": `minio minio
     staging add slot=b delete; staging up; staging wrap slot=b; staging up-in-outage at=3 then=retry
     staging wrap slot=b alias; staging up`,
@@ -344,6 +352,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the import of a state from before the Secret of a claim's access was replaced": ["ForeignObject"],
   "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
   "the import of an older state during a stuck rollout": ["OldKeyHeld"],
   "the revert of a failed takeover of a claim's bucket": ["OtherOwner"],

@@ -208,6 +208,14 @@ export class Session {
     return true;
   }
 
+  /** As `pulumi state delete`. @returns False if the executor cannot do that. */
+  async deleteFromState(urn: string): Promise<boolean> {
+    if (this.executor.deleteFromState === undefined) return false;
+    this.executor.deleteFromState(urn.replace(/parent\/(?=[^:]+$)/, ""));
+    this.model.state = (await this.executor.state()).map(withParentInName);
+    return true;
+  }
+
   async #import({ restore, state, inForce }: Backup): Promise<void> {
     await restore();
     Object.assign(this.model, { state, inForce, hasImported: true });

@@ -8,7 +8,7 @@ import {
 } from "./settings";
 
 /** Identifies a bucket resource in a sequence, even after it is renamed. */
-export type Slot = "a" | "b" | "c";
+export type Slot = "a" | "b" | "c" | `advised-${number}`;
 export type Role = "main" | "second";
 export type StoreName = "first" | "second";
 export type Mode = "ro" | "wo" | "rw";

@@ -164,9 +164,18 @@ const reasons: Readonly<Record<string, Reason>> = {
         const objectName = ({ name, aliases }: BucketSpec) => logicalName(aliases[0] ?? name);
         const hasBucket = (other: BucketSpec) =>
           other.isClaim && bucket.bucket && other.bucket === bucket.bucket;
+        // A claim keeps an explicit name that a revert has removed from the program.
+        const hasKeptName = earlier(run).some(
+          (each) =>
+            others.includes(each.bucket) &&
+            each.bucket.isClaim &&
+            each.address &&
+            partsOf(each.address)[1] === bucket.bucket,
+        );
         return (
           bucket.isClaim &&
-          ([...others, ...run.otherPrograms.flatMap(({ buckets }) => buckets)].some(hasBucket) ||
+          (hasKeptName ||
+            [...others, ...run.otherPrograms.flatMap(({ buckets }) => buckets)].some(hasBucket) ||
             others.some((other) => objectName(other) === objectName(bucket)))
         );
       }),

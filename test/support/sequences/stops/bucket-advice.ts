@@ -10,7 +10,7 @@ import {
 } from "../model/program";
 import { changesIdentity } from "../model/replacements";
 import { fieldOf, isSupported, settingNamed, type SettingName } from "../model/settings";
-import { partsOf } from "../model/world";
+import { declarationsFor, partsOf } from "../model/world";
 import type { TestStore } from "../stores/test-store";
 import type { Advice, Follower } from "./follower";
 import { accessIn, bucketNameIn, earlierDeclarations, nameInUrn, ownBucketsIn, subjectsOf } from "./subjects";
@@ -24,9 +24,14 @@ function changeSubject(user: Follower, change: (bucket: BucketSpec, program: Pro
   );
 }
 
-function newName(program: Program): string {
+function newName(program: Program): `advised-${number}` {
   program.renames += 1;
   return `advised-${program.renames}`;
+}
+
+/** Object lock includes versioning. */
+function isOfField(name: SettingName, field: string): boolean {
+  return [fieldOf(name), fieldOf(name).replace("objectLock", "versioning")].includes(field);
 }
 
 function removeSetting(bucket: BucketSpec, field: string): void {
@@ -112,8 +117,10 @@ export const bucketAdvice: readonly Advice[] = [
           for (const bucket of program.buckets.filter(({ slot, shares }) => slots.includes(slot) && !shares))
             Object.assign(bucket, { bucket: id }, bucket.takesFrom && { takesFrom: "none" });
         });
-      const store = bucketIn(session.program, slots[0])?.usesNextDriver ? "second" : session.program.store;
-      return isChanged && session.createBucket(`${store}/${id}`, {});
+      if (!isChanged) return false;
+      for (const { usesNextDriver } of session.program.buckets.filter(({ bucket }) => bucket === id))
+        await session.createBucket(`${usesNextDriver ? "second" : session.program.store}/${id}`, {});
+      return true;
     },
   },
   {
@@ -143,10 +150,8 @@ export const bucketAdvice: readonly Advice[] = [
       const { session } = user;
       const [subject] = subjectsOf(user);
       if (subject === undefined) return false;
-      // Object lock includes versioning.
-      const isOfField = (name: SettingName) =>
-        [fieldOf(name), fieldOf(name).replace("objectLock", "versioning")].includes(field);
-      const valueOf = ({ settings }: BucketSpec) => settings.filter(isOfField).join();
+      const isAffected = (name: SettingName) => isOfField(name, field);
+      const valueOf = ({ settings }: BucketSpec) => settings.filter(isAffected).join();
       const applied = session.model.inForce
         .flatMap(({ buckets }) => buckets)
         .findLast((each) => continues(subject, each) && valueOf(each) !== valueOf(subject));
@@ -154,8 +159,8 @@ export const bucketAdvice: readonly Advice[] = [
         const program = structuredClone(session.program);
         for (const bucket of program.buckets.filter(({ slot }) => slot === subject.slot)) {
           bucket.settings = [
-            ...bucket.settings.filter((name) => !isOfField(name)),
-            ...settings.filter(isOfField),
+            ...bucket.settings.filter((name) => !isAffected(name)),
+            ...settings.filter(isAffected),
           ];
           change(bucket);
         }
@@ -176,6 +181,25 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
+    says: /existingBucketId "([^"]+)". Keep the claim, move its setting (\w+) to a cosi\.Bucket with that existingBucketId/,
+    follow: (user, id, field) =>
+      changeSubject(user, (claim, program) => {
+        // If the rejected change removes the setting, the user moves its earlier value.
+        const earlier = earlierDeclarations(user, id).map(({ bucket }) => bucket);
+        const moved =
+          [claim, ...earlier]
+            .map(({ settings }) => settings.filter((name) => isOfField(name, field)))
+            .find((names) => names.length > 0) ?? [];
+        if (!claim.isClaim || moved.length === 0) return;
+        claim.settings = claim.settings.filter((name) => !moved.includes(name));
+        const name = newName(program);
+        program.buckets.push({
+          ...{ slot: name, name, aliases: [], isApp: false, accesses: {}, settings: moved },
+          ...{ bucket: id, adopts: true, policy: "Retain", protectData: true },
+        });
+      }),
+  },
+  {
     says: /(?:[cC]hoose|[uU]se|[sS]et|Give one of them) another (?:name|bucketName)/,
     follow: (user) =>
       changeSubject(user, (bucket, program) => {
@@ -185,6 +209,21 @@ export const bucketAdvice: readonly Advice[] = [
   {
     says: /it is not empty.*; remove them|remove the object or its protection, then delete again/,
     follow: (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket)),
+  },
+  {
+    says: /cannot delete bucket "([^"]+)".* to keep it, remove the resource with pulumi state delete/,
+    async follow(user, name) {
+      const { program, state } = user.session.model;
+      const isNeeded = ownBucketsIn(user).every(
+        (address) =>
+          user.stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0,
+      );
+      const isDeclared = (urn: string) => program.buckets.some((bucket) => bucket.name === nameInUrn(urn));
+      const entry = state.find(
+        ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === name && !isDeclared(urn),
+      );
+      return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn);
+    },
   },
   {
     says: /cannot delete bucket .* delete it in the store/,

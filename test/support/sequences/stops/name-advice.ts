@@ -41,7 +41,17 @@ export const nameAdvice: readonly Advice[] = [
     says: /To revert the rename, add aliases: (\[.*?\]) to "([^"]+)"/,
     follow: (user, alias, urn) => addAlias(user, urn, alias),
   },
-  { says: /If you renamed it to "([^"]+)", add aliases: (\[.*?\])/, follow: addAlias },
+  {
+    says: /belongs to the resource "([^"]+)".* If you renamed it to "([^"]+)", add aliases: (\[.*?\])/,
+    follow(user, formerUrn, urn, alias) {
+      const { program, inForce } = user.session.model;
+      const slotOf = ({ buckets }: Program, name: string) =>
+        buckets.find((bucket) => [bucket, ...accessesOf(bucket)].some((each) => each.name === name))?.slot;
+      const slot = slotOf(program, nameInUrn(urn));
+      const isRenamed = inForce.some((earlier) => slotOf(earlier, nameInUrn(formerUrn)) === slot);
+      return isRenamed && addAlias(user, urn, alias);
+    },
+  },
   {
     says: /alias of "([^"]+)".* rename the resource to "([^"]+)", remove its aliases/,
     follow: (user, from, to) =>
@@ -90,9 +100,12 @@ export const nameAdvice: readonly Advice[] = [
       }),
   },
   {
-    says: /Secret ([\w-]+)\/([\w-]+) exists and does not belong to .* or delete it first/,
-    async follow({ session }, namespace, name) {
-      await session.checker.cluster?.request("DELETE", `/api/v1/namespaces/${namespace}/secrets/${name}`);
+    says: /Secret ([\w-]+)\/([\w-]+) exists and does not belong to .* or (remove its finalizers .* and )?delete it first/,
+    async follow({ session }, namespace, name, removesFinalizers) {
+      const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+      const { cluster } = session.checker;
+      if (removesFinalizers) await cluster?.request("PATCH", path, { metadata: { finalizers: null } });
+      await cluster?.request("DELETE", path);
       return session.administered();
     },
   },
