@@ -10,14 +10,14 @@ import { run } from "../objectstorage/mocks";
 import { bucketProvider, deploymentProvider } from "../../support/providers";
 
 /** A resource registration. */
-interface Asked {
+interface Registration {
   /** In the engine's format. */
   readonly inputs: Properties;
   readonly ignoreChanges: readonly string[];
 }
 
 /** @returns Registered resources, by `<type> <name>`. */
-async function askedBy(program: () => void, preview = false): Promise<Map<string, Asked>> {
+async function recordRegistrations(program: () => void, preview = false): Promise<Map<string, Registration>> {
   const options = new Map<string, string[]>();
   const inputs = new Map<string, Properties>();
   await run(
@@ -63,8 +63,8 @@ async function planOf(
 ): Promise<{ olds: Properties; checked: Properties; changes: boolean | undefined }> {
   const resource = new Lifecycle(provider);
   const key = `pulumi-nodejs:dynamic/${type} photos`;
-  const of = async (program: () => void): Promise<Asked> =>
-    (await askedBy(program)).get(key) ?? assert.fail(`no ${key}`);
+  const of = async (program: () => void): Promise<Registration> =>
+    (await recordRegistrations(program)).get(key) ?? assert.fail(`no ${key}`);
   const [before, now] = [await of(first), await of(second)];
   beginRun();
   const { inputs: olds, failures } = await resource.check({}, before.inputs);
@@ -146,7 +146,7 @@ describe("a property in ignoreChanges", function () {
   });
 
   it("is never stored in a serialized string, which paths cannot address", async () => {
-    const asked = await askedBy(() => {
+    const asked = await recordRegistrations(() => {
       for (const [index, { ignorable, create: make }] of everyComponent(cosi).entries()) {
         const opts = ignorable.map((argument) => ({ ignoreChanges: [argument] }));
         for (const [place, each] of opts.entries()) make(`made-${index}-${place}`, each);
