@@ -1,8 +1,8 @@
 /*
- * Tells a retry whether the update that replaced an access has finished. The last step of that update is the delete of
+ * Tells a retry whether the `pulumi up` that replaced an access has finished. The last step of that run is the delete of
  * the old state entry. If the delete fails, it cannot record the failure in the new entry, and the retry's `check` and
- * `diff` receive only the new entry. So the new entry stores the names of the entries that it replaces, and the next
- * `check` looks for those names in the exported state.
+ * `diff` receive only the new entry. So the new entry stores the account names of the entries that it replaces, and
+ * the next `check` looks for those names in the exported state.
  */
 import type * as pulumi from "@pulumi/pulumi";
 import { leftBehindAnnotation } from "../kubernetes/names";

@@ -65,7 +65,11 @@ export function listingOf({ method, key, successor }: Situation): WaitingKey | u
   return method === "delete" ? successor?.waitingKeys.find(({ name }) => name === key.name) : key;
 }
 
-/** Compares the old state entry with its successor, so that a retry finds the same cause as the first run (DATA-016). */
+/**
+ * Returns why the key ends. A retry does not see the edit that replaced the key, and must not take a leak for a routine
+ * rotation. So the cause is derived by comparing the old state entry with the new one, which both survive a failed update
+ * (DATA-016).
+ */
 function causeOf(situation: Situation): RevokeCause {
   const { method, account, key, successor, isForced = false, replaced } = situation;
   if (successor === undefined) return isForced ? "reissue" : "removal";

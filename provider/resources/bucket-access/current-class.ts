@@ -64,9 +64,11 @@ export async function currentTerms(ctx: RunContext, inputs: CheckedInputs): Prom
 }
 
 /**
- * The stored outputs, as `diff` should compare them. After a grant with an edited class, the outputs have the new
- * values while the inputs keep the older copy. `diff` would take that for a change of parameters and replace the
- * account. So as long as the class's name is unchanged, the outputs get the copy from the inputs.
+ * Returns a copy of the stored outputs for `diff` to compare with the inputs.
+ *
+ * Editing a class must not replace its accesses, so `check` keeps the class's old values in the inputs. A later grant uses
+ * the edited values and stores those in the outputs. `diff` would take that difference for a change of parameters and
+ * replace the account again. So as long as the access names the same class, the copy has the inputs' values.
  */
 export function withCheckedTerms(olds: AccessOutputs, news: AccessInputs): AccessOutputs {
   const terms = select(news, termKeys);

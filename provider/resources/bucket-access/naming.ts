@@ -88,9 +88,9 @@ function firstNameOfNewEntry(
 }
 
 /**
- * True if the name belongs to a waiting key that is newer than the state. That happens after an older state was
- * imported: a refresh finds the later account in the store, and running Pods may have its key. A grant with the same
- * name would replace that key, so the new account needs another name.
+ * True if the store already has a newer account of this name than the state. That happens after an older state was
+ * imported: a refresh finds the later account and lists it in `retiredAccounts`, because running Pods may have its key. A
+ * grant with the same name would replace that key, so the new account needs another name.
  */
 function isNewerKey({ plan }: AccessHistory, name: string): boolean {
   if (plan?.order !== "createFirst" || plan.olds.authenticationType === "IAM") return false;

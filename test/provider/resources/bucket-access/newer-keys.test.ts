@@ -38,10 +38,7 @@ describe("an access whose store has a key of a later state [DATA-016]", () => {
     const listed = { name: "app-r1", accountId: "app-r1", bucketId: "photos", owner: "us", lineage: "" };
     const found = waitingKeyOf(access, { ...listed, standing: "newer" });
     const account = accountOf(ctx, { ...access, granted: null, retiredAccounts: [found] });
-    const { waitingKeys } = await updateWaitingKeys(ctx, account, {
-      observe: () => ({}),
-      send: () => assert.fail("revoked"),
-    });
+    const { waitingKeys } = await updateWaitingKeys(ctx, account, () => assert.fail("revoked"));
     assert.deepEqual(
       [found, ...waitingKeys].map(({ isFromLaterState }) => isFromLaterState),
       [true, undefined],
