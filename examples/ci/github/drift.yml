@@ -25,7 +25,7 @@ jobs:
         with:
           fetch-depth: 0
           persist-credentials: false
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@v7
       - name: Deployed
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
@@ -49,10 +49,16 @@ jobs:
         env:
           TEXT: ${{ secrets.KUBECONFIG }}
         run: |
-          if [ -z "$TEXT" ]; then exit 0; fi
           umask 077
-          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
-          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+          printf '%s' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          if [ -z "$TEXT" ]; then exit 0; fi
+          # A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets
+          # its own home folder, with this kubeconfig and links to everything else in the runner's.
+          mkdir -p "$RUNNER_TEMP/home/.kube"
+          find "$HOME/" -mindepth 1 -maxdepth 1 ! -name .kube -exec ln -s {} "$RUNNER_TEMP/home" \;
+          ln -s "$RUNNER_TEMP/kubeconfig" "$RUNNER_TEMP/home/.kube/config"
+          echo "HOME=$RUNNER_TEMP/home" >> "$GITHUB_ENV"
+          if [ -n "$KUBECONFIG" ]; then echo 'KUBECONFIG=' >> "$GITHUB_ENV"; fi
       - name: Drift
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

@@ -23,7 +23,7 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@v7
       - name: Install
         run: npm ci
       # A helm.v4.Chart needs the API server even in a preview. Use an account that cannot read Secrets.
@@ -31,10 +31,16 @@ jobs:
         env:
           TEXT: ${{ secrets.KUBECONFIG_REVIEW }}
         run: |
-          if [ -z "$TEXT" ]; then exit 0; fi
           umask 077
-          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
-          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+          printf '%s' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          if [ -z "$TEXT" ]; then exit 0; fi
+          # A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets
+          # its own home folder, with this kubeconfig and links to everything else in the runner's.
+          mkdir -p "$RUNNER_TEMP/home/.kube"
+          find "$HOME/" -mindepth 1 -maxdepth 1 ! -name .kube -exec ln -s {} "$RUNNER_TEMP/home" \;
+          ln -s "$RUNNER_TEMP/kubeconfig" "$RUNNER_TEMP/home/.kube/config"
+          echo "HOME=$RUNNER_TEMP/home" >> "$GITHUB_ENV"
+          if [ -n "$KUBECONFIG" ]; then echo 'KUBECONFIG=' >> "$GITHUB_ENV"; fi
       - name: Plan
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
@@ -65,7 +71,7 @@ jobs:
         with:
           node-version: 22
           cache: npm
-      - uses: pulumi/actions@v6
+      - uses: pulumi/actions@v7
       # Outside the checkout, so that Pulumi records the update as that of a clean commit.
       - uses: actions/download-artifact@v6
         with:
@@ -78,10 +84,16 @@ jobs:
         env:
           TEXT: ${{ secrets.KUBECONFIG }}
         run: |
-          if [ -z "$TEXT" ]; then exit 0; fi
           umask 077
-          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
-          echo "KUBECONFIG=$RUNNER_TEMP/kubeconfig" >> "$GITHUB_ENV"
+          printf '%s' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
+          if [ -z "$TEXT" ]; then exit 0; fi
+          # A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets
+          # its own home folder, with this kubeconfig and links to everything else in the runner's.
+          mkdir -p "$RUNNER_TEMP/home/.kube"
+          find "$HOME/" -mindepth 1 -maxdepth 1 ! -name .kube -exec ln -s {} "$RUNNER_TEMP/home" \;
+          ln -s "$RUNNER_TEMP/kubeconfig" "$RUNNER_TEMP/home/.kube/config"
+          echo "HOME=$RUNNER_TEMP/home" >> "$GITHUB_ENV"
+          if [ -n "$KUBECONFIG" ]; then echo 'KUBECONFIG=' >> "$GITHUB_ENV"; fi
       - name: Up
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

@@ -4,8 +4,21 @@ stages: [plan, apply]
 variables:
   STACK: prod
 default:
-  image: { name: pulumi/pulumi-nodejs, entrypoint: [""] }
+  image: { name: pulumi/pulumi-nodejs-22, entrypoint: [""] }
   before_script: [npm ci]
+
+# A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets its own
+# home folder, with this kubeconfig and links to everything else in the runner's.
+.kubeconfig: &kubeconfig
+  - |
+    if [ -f "$KUBECONFIG" ]; then
+      home=$(mktemp -d)
+      mkdir "$home/.kube"
+      find "$HOME/" -mindepth 1 -maxdepth 1 ! -name .kube -exec ln -s {} "$home" \;
+      ln -s "$(realpath "$KUBECONFIG")" "$home/.kube/config"
+      export HOME="$home"
+      unset KUBECONFIG
+    fi
 
 # A helm.v4.Chart needs the API server even in a preview. Set the file variable KUBECONFIG_REVIEW to the kubeconfig of an
 # account that cannot read Secrets.
@@ -14,6 +27,7 @@ review:
   rules: [{ if: $CI_PIPELINE_SOURCE == "merge_request_event" }]
   script:
     - if [ -n "$KUBECONFIG_REVIEW" ]; then export KUBECONFIG="$KUBECONFIG_REVIEW"; fi
+    - *kubeconfig
     - >-
       node_modules/.bin/pulumi-cosi review --fail-on data-loss,orphaned-data,workload-disrupted,access-widening
       -- --stack "$STACK"
@@ -23,6 +37,7 @@ plan:
   rules: [{ if: $CI_COMMIT_BRANCH == $CI_DEFAULT_BRANCH && $CI_PIPELINE_SOURCE != "schedule" }]
   script:
     - if [ -n "$KUBECONFIG_REVIEW" ]; then export KUBECONFIG="$KUBECONFIG_REVIEW"; fi
+    - *kubeconfig
     - node_modules/.bin/pulumi-cosi review --fail-on workload-disrupted -- --stack "$STACK" --save-plan plan.json
   artifacts: { paths: [plan.json], expire_in: 1 day }
 
@@ -32,6 +47,7 @@ apply:
   environment: prod
   resource_group: prod
   script:
+    - *kubeconfig
     # Outside the checkout, so that Pulumi records the update as that of a clean commit.
     - plan=$(mktemp) && mv plan.json "$plan"
     - pulumi up --stack "$STACK" --yes --skip-preview --plan "$plan"
@@ -62,6 +78,7 @@ rotate:
       fi
     - git checkout --quiet --detach "$commit"
     - npm ci
+    - *kubeconfig
     # 1 means that something is due.
     - |
       code=0

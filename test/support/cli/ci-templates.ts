@@ -9,7 +9,7 @@ const folder = path.join(__dirname, "..", "..", "..", "examples", "ci", "github"
 /** The script of a job of the GitLab template. */
 export function gitLabScript(job: "review" | "plan" | "apply" | "rotate"): string {
   const text = fs.readFileSync(path.join(folder, "..", "gitlab", "gitlab-ci.yml"), "utf8");
-  return (load(text) as Record<typeof job, { script: string[] }>)[job].script.join("\n");
+  return (load(text) as Record<typeof job, { script: (string | string[])[] }>)[job].script.flat().join("\n");
 }
 
 /** Paths of the workflow templates. */
@@ -54,6 +54,13 @@ export interface Runner {
   readonly env: Readonly<Record<string, string | undefined>>;
   /** Values of expressions such as `secrets.AWS_REGION`. */
   readonly values: Readonly<Record<string, string>>;
+  /** Gives a job its own checkout and variables, as if it ran on another machine. */
+  readonly machineOf?: (job: string) => Pick<Runner, "folder" | "env">;
+}
+
+/** The value of `RUNNER_TEMP` for the jobs in a checkout. */
+export function runnerTemp(checkout: string): string {
+  return path.join(checkout, "..", "runner-temp");
 }
 
 export interface WorkflowResult {
@@ -91,10 +98,11 @@ export class WorkflowFile {
   }
 
   /**
-   * Runs all jobs sequentially in one folder. Third-party actions are skipped. As on GitHub, a job skipped by its condition counts as passed.
+   * Runs all jobs sequentially. Third-party actions are skipped, except that artifacts are passed on. As on GitHub, each job
+   * starts with an empty `RUNNER_TEMP`, and a job skipped by its condition counts as passed.
    */
-  async run({ folder: checkout, env, values }: Runner): Promise<WorkflowResult> {
-    const files = path.join(checkout, "..", "runner");
+  async run({ values, machineOf, ...machine }: Runner): Promise<WorkflowResult> {
+    const files = path.join(machine.folder, "..", "runner");
     fs.mkdirSync(files, { recursive: true });
     const file = (name: string): string => {
       const found = path.join(files, name);
@@ -103,11 +111,18 @@ export class WorkflowFile {
     };
     const output: Record<string, string> = {};
     const known: Record<string, string> = { "github.repository": repository, ...values };
-    for (const job of Object.values(this.document.jobs)) {
+    const artifacts = fs.mkdtempSync(path.join(files, "artifacts-"));
+    for (const [jobName, job] of Object.entries(this.document.jobs)) {
       if (!holds(job, known)) continue;
+      const { folder: checkout, env } = machineOf?.(jobName) ?? machine;
+      const temp = runnerTemp(checkout);
+      fs.rmSync(temp, { recursive: true, force: true });
+      fs.mkdirSync(temp);
+      known["runner.temp"] = temp;
       fs.rmSync(path.join(files, "env"), { force: true });
       for (const step of job.steps) {
         if (!holds(step, known)) continue;
+        passArtifact(step, artifacts, known);
         if (step.run === undefined) continue;
         const name = step.name ?? step.run;
         fs.rmSync(path.join(files, "output"), { force: true });
@@ -126,7 +141,7 @@ export class WorkflowFile {
           GITHUB_SERVER_URL: "https://github.com",
           GITHUB_RUN_ID: "4711",
           GITHUB_SHA: git(checkout, ["rev-parse", "HEAD"]),
-          RUNNER_TEMP: files,
+          RUNNER_TEMP: temp,
         });
         output[name] = text;
         for (const [key, value] of Object.entries(linesOf(fs.readFileSync(file("output"), "utf8")))) {
@@ -137,6 +152,18 @@ export class WorkflowFile {
     }
     return { failed: undefined, output, summary: fs.readFileSync(file("summary"), "utf8") };
   }
+}
+
+/** Stands in for the actions that upload one file and download it into a folder. */
+function passArtifact(
+  { uses = "", with: inputs }: Step,
+  store: string,
+  values: Record<string, string>,
+): void {
+  if (!uses.includes("-artifact@")) return;
+  const local = filled(String(inputs?.["path"]), values);
+  if (uses.includes("upload")) fs.copyFileSync(local, path.join(store, path.basename(local)));
+  else fs.cpSync(store, local, { recursive: true });
 }
 
 /** @throws Error for an unsupported expression. */
