@@ -19,7 +19,11 @@ export function deployPostgres(image: string, password: pulumi.Input<string>, pr
   const container = {
     name,
     image,
-    env: [{ name: "PGDATA", value: "/data/postgres" }],
+    env: [
+      { name: "PGDATA", value: "/data/postgres" },
+      // By default, the image asks for no password on loopback, where a port forward arrives.
+      { name: "POSTGRES_INITDB_ARGS", value: "--auth-host=scram-sha-256" },
+    ],
     envFrom: [{ secretRef: { name: secretName } }],
     readinessProbe: { tcpSocket: { port: 5432 }, periodSeconds: 2 },
     volumeMounts: [{ name: "data", mountPath: "/data" }],

@@ -10,6 +10,7 @@ import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { quickProgram } from "../../../support/programs/program";
 import { usePodCluster } from "../../../support/apps/pods/pod-cluster";
 import { postgresImage } from "../../../support/apps/pods/postgres-image";
+import { rowOf, runStatus } from "../../../support/cli/status";
 import { Stack } from "../../../support/stack";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
@@ -123,6 +124,14 @@ describe("examples/in-cluster, with MinIO and PostgreSQL in Pods and no other ro
   it("deploys the servers, the bucket, the database and the application in one update", async () => {
     await upToNewKey([]);
     cluster().node.traffic.expectRunning(namespace, ["web"]);
+  });
+
+  it("checks the database's password, although the port forward arrives on loopback", async () => {
+    const { deployment } = JSON.parse(await stack.succeed(["stack", "export", "--show-secrets"])) as {
+      deployment: { resources: object[] };
+    };
+    const status = await runStatus(deployment.resources);
+    assert.equal(rowOf(status, "orders")["STATUS"], "ok", status.out + status.err);
   });
 
   it("rotates the key without a failed request", async () => {

@@ -5,15 +5,18 @@ import { librariesOf, type Image } from "../../../../tools/local/node/images";
 import { copyPrograms } from "../../../../tools/local/postgres-programs";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
 
-/** Reads the variables of the official image. The server logs its statements to the volume. */
+/**
+ * Reads the variables of the official image. Like that image, it keeps the rules that initdb writes, which trust loopback
+ * by default. The server logs its statements to the volume.
+ */
 const entrypoint = `
 set -e
 export LD_LIBRARY_PATH=/postgres/lib:/lib
 unprivileged="chroot --userspec=999:999 /"
 chown 999:999 /data
 echo "$POSTGRES_PASSWORD" > /password
-$unprivileged /postgres/bin/initdb --username="$POSTGRES_USER" --pwfile=/password --encoding=UTF8 --no-sync
-echo "host all all all scram-sha-256" > "$PGDATA/pg_hba.conf"
+$unprivileged /postgres/bin/initdb --username="$POSTGRES_USER" --pwfile=/password --encoding=UTF8 --no-sync $POSTGRES_INITDB_ARGS
+echo "host all all all scram-sha-256" >> "$PGDATA/pg_hba.conf"
 exec $unprivileged /postgres/bin/postgres -h 0.0.0.0 -k "" -F -c log_statement=ddl -c log_line_prefix="%u " 2> /data/log
 `;
 
