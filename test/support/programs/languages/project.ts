@@ -2,7 +2,6 @@ import { execFile } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { promisify } from "node:util";
-import { packageVersion } from "../../../../provider/util/package-info";
 import { provideGoPackages, providePythonPackages } from "../../../../tools/languages/provide-packages";
 import type { Stack } from "../../../../tools/local/stack";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
@@ -29,7 +28,7 @@ async function runtimeVariables(language: Language): Promise<Record<string, stri
   return { PATH: [bin, process.env["PATH"]].join(path.delimiter), PYTHONPATH: pythonPackages };
 }
 
-/** Stands in for `pulumi package add`: generates an SDK from the schema that the plugin serves, and links it. */
+/** Stands in for `pulumi package add` with the plugin's schema in a file: generates an SDK, and links it. */
 export async function addSdk(stack: Stack, language: Language): Promise<void> {
   if (language === "yaml") return;
   const schema = await stack.succeed(["package", "get-schema", "./node_modules/.bin/pulumi-resource-cosi"]);
@@ -37,7 +36,6 @@ export async function addSdk(stack: Stack, language: Language): Promise<void> {
   const generation = run(generator.path, [language, sdkFolder], { cwd: stack.folder });
   generation.child.stdin?.end(schema.slice(schema.indexOf("{")));
   await generation;
-  fs.appendFileSync(path.join(stack.folder, "Pulumi.yaml"), `packages:\n  cosi: cosi@${packageVersion()}\n`);
   if (language === "python") {
     fs.symlinkSync(await providePythonPackages(), path.join(stack.folder, "venv"));
     const offline = ["--no-index", "--no-deps", "--no-build-isolation"];
