@@ -37,14 +37,13 @@ jobs:
         env:
           TEXT: ${{ secrets.KUBECONFIG_REVIEW }}
         run: |
-          umask 077
-          printf '%s' "$TEXT" > "$RUNNER_TEMP/kubeconfig"
           if [ -z "$TEXT" ]; then exit 0; fi
+          umask 077
           # A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets
           # its own home folder, with this kubeconfig and links to everything else in the runner's.
           mkdir -p "$RUNNER_TEMP/home/.kube"
           find "$HOME/" -mindepth 1 -maxdepth 1 ! -name .kube -exec ln -s {} "$RUNNER_TEMP/home" \;
-          ln -s "$RUNNER_TEMP/kubeconfig" "$RUNNER_TEMP/home/.kube/config"
+          printf '%s\n' "$TEXT" > "$RUNNER_TEMP/home/.kube/config"
           echo "HOME=$RUNNER_TEMP/home" >> "$GITHUB_ENV"
           if [ -n "$KUBECONFIG" ]; then echo 'KUBECONFIG=' >> "$GITHUB_ENV"; fi
       - name: Review

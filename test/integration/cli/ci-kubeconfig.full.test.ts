@@ -4,14 +4,7 @@ import * as path from "node:path";
 import { load } from "js-yaml";
 import { ApiServer } from "../../../tools/local/api-server";
 import type { LocalStore } from "../../../tools/local/store-access";
-import {
-  FakeGitHub,
-  git,
-  gitLabScript,
-  linkCli,
-  runnerTemp,
-  WorkflowFile,
-} from "../../support/cli/ci-templates";
+import { FakeGitHub, git, gitLabScript, linkCli, WorkflowFile } from "../../support/cli/ci-templates";
 import { kubeconfigOfAccount } from "../../support/cli/status";
 import { runProgram } from "../../support/packaging/installed-package";
 import { quickProgram } from "../../support/programs/program";
@@ -84,7 +77,8 @@ new cosi.AppBucket("photos", { namespace, driver, rotation: { trigger: "${trigge
     STORE_SECRET_ACCESS_KEY: store.secretAccessKey,
   });
 
-  async function upOnGitHub(review: string, machines = { plan: newMachine(), apply: newMachine() }) {
+  async function upOnGitHub(review: string) {
+    const machines = { plan: newMachine(), apply: newMachine() };
     const secrets = {
       ...storeKey(),
       PULUMI_ACCESS_TOKEN: "",
@@ -138,14 +132,12 @@ new cosi.AppBucket("photos", { namespace, driver, rotation: { trigger: "${trigge
 
   it("replaces nothing in a stack that recorded the path in KUBECONFIG, as with the templates of 0.6.0", async () => {
     const before = await observe();
-    // Hosted runners all have the same RUNNER_TEMP.
-    const machine = newMachine();
-    const KUBECONFIG = path.join(runnerTemp(machine.folder), "kubeconfig");
-    fs.mkdirSync(path.dirname(KUBECONFIG));
+    const KUBECONFIG = path.join(stack.environment.folder, "former-kubeconfig");
     fs.writeFileSync(KUBECONFIG, kubeconfig);
     await stack.up({ ...storeKey(), KUBECONFIG });
     assert.ok((await stack.state()).text.includes(KUBECONFIG));
-    await upOnGitHub("", { plan: machine, apply: machine });
+    fs.rmSync(KUBECONFIG);
+    await upOnGitHub(reviewKubeconfig);
     assert.deepEqual(await observe(), before);
   });
 });

@@ -58,11 +58,6 @@ export interface Runner {
   readonly machineOf?: (job: string) => Pick<Runner, "folder" | "env">;
 }
 
-/** The value of `RUNNER_TEMP` for the jobs in a checkout. */
-export function runnerTemp(checkout: string): string {
-  return path.join(checkout, "..", "runner-temp");
-}
-
 export interface WorkflowResult {
   /** Name of the step that failed; `undefined` if none did. */
   readonly failed: string | undefined;
@@ -115,7 +110,7 @@ export class WorkflowFile {
     for (const [jobName, job] of Object.entries(this.document.jobs)) {
       if (!holds(job, known)) continue;
       const { folder: checkout, env } = machineOf?.(jobName) ?? machine;
-      const temp = runnerTemp(checkout);
+      const temp = path.join(checkout, "..", "runner-temp");
       fs.rmSync(temp, { recursive: true, force: true });
       fs.mkdirSync(temp);
       known["runner.temp"] = temp;
