@@ -12,6 +12,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { provideTool } from "../../../tools/toolchain/toolchain";
 import { Page } from "../../support/docs/page";
+import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 
 const [program = ""] = new Page("docs/getting-started.md").blocks("ts");
 const portFlags = ["s3", "master", "volume", "filer"].flatMap((part) => [
@@ -70,11 +71,32 @@ describe("the store of docs/getting-started.md, with the page's arguments and va
     await assert.rejects(call(), { code: status.UNAUTHENTICATED });
   });
 
-  it("creates a key that opens only its own bucket", async () => {
-    const admin = administratorOf(store);
-    for (const bucket of ["photos", "other"]) await admin.createBucket(bucket);
-    const s3 = s3Client({ ...store, ...(await admin.createUser("web", "photos")) });
-    await s3.putObject({ Bucket: "photos", Key: "a", Body: "a" });
-    await assert.rejects(s3.putObject({ Bucket: "other", Key: "a", Body: "a" }), { name: "AccessDenied" });
+  it("lets the driver grant a key that opens only its own bucket, and revoke it", async () => {
+    const executor = await simulatedExecutor();
+    cleanups.unshift(() => executor.stop());
+    const stack = await executor.createStack("dev");
+    const { endpoint, accessKeyId, secretAccessKey } = store;
+    const driver = { $resource: "store" };
+    const declarations = [
+      { type: "Driver", name: "store", args: { s3: { endpoint, accessKeyId, secretAccessKey } } },
+      { type: "Bucket", name: "photos", args: { driver, name: "photos" } },
+      { type: "BucketAccess", name: "web", args: { bucket: { $resource: "photos" } } },
+    ];
+    const run = async (command: "up" | "destroy") => {
+      const result = await stack.run({ command, program: declarations, variables: {} });
+      assert.equal(result.status, "succeeded", result.output);
+    };
+    await run("up");
+    await administratorOf(store).createBucket("other");
+    const { outputs } = (await stack.state()).find(({ urn }) => urn.endsWith("::web")) ?? assert.fail();
+    const key = {
+      accessKeyId: String(outputs["accessKeyId"]),
+      secretAccessKey: String(outputs["accessSecretKey"]),
+    };
+    const put = (Bucket: string) => s3Client({ ...store, ...key }).putObject({ Bucket, Key: "a", Body: "a" });
+    await put("photos");
+    await assert.rejects(put("other"), { name: "AccessDenied" });
+    await run("destroy");
+    await assert.rejects(put("photos"), { name: "InvalidAccessKeyId" });
   });
 });
