@@ -2,6 +2,7 @@ import { expiringToken } from "../../provider/contracts/credentials/expiry";
 import { bundledDriverName } from "../../provider/contracts/driver-name";
 import { rightsParameters } from "../../provider/contracts/extension/key-rights";
 import { isRecord, sameValue } from "../../provider/util/values";
+import { adoptedKeyFindings, issuerOf } from "./adopted-keys";
 import { isControlled } from "./controller";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
@@ -55,8 +56,14 @@ export function credentialFindings(steps: readonly PlannedStep[]): Finding[] {
   const ofAccounts = steps.flatMap((step) => {
     if (isAccess(step)) {
       const handedOver = accountsOfSuccessor(step, context);
+      const issuer = issuerOf(step, context.stepsByUrn);
+      const secret = context.secretOf(step.before);
       return [
-        ...accessFindings(step, context),
+        ...adoptedKeyFindings(step, issuer, secret, context.holdersOf(secret, false)),
+        // A key that its provider deletes or still manages is not left behind.
+        ...accessFindings(step, context).filter(
+          ({ category }) => issuer === undefined || category !== "credential-left",
+        ),
         ...waitingFindings(step, context),
         ...disruptedHolders(step, context),
       ].filter(({ object }) => !handedOver.includes(object));

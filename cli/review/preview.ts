@@ -1,5 +1,5 @@
 import { readStoredInputs, readStoredOutputs } from "../../provider/plugin/stored-state";
-import { isRecord, readList } from "../../provider/util/values";
+import { isRecord, readList, readRecord } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
 import { nameOfUrn, typeOfUrn } from "./resources";
 
@@ -22,6 +22,8 @@ export interface Links {
   /** URNs of the dependencies, parent, provider and `deletedWith` resource. */
   readonly dependsOn: readonly string[];
   readonly deletedWith: string | undefined;
+  /** URNs of the resources from which the input `existingAccount` takes its values. */
+  readonly keySources?: readonly string[];
   readonly isComponent: boolean;
   readonly isProtected: boolean;
 }
@@ -37,6 +39,8 @@ export interface PlannedStep {
   readonly before: PlannedState | undefined;
   readonly after: PlannedState | undefined;
   readonly replaceReasons: readonly string[];
+  /** The inputs that change, if the provider reports them. A preview shows no values of secrets to compare. */
+  readonly changedInputs?: readonly string[];
   /** The old resource is deleted during the update, possibly before other resources are registered. */
   readonly deletesAtOnce: boolean;
   /** The old resource was replaced by an earlier update, which failed before deleting it. */
@@ -140,7 +144,7 @@ function diagnosticErrors({ diagnostics }: Record<string, unknown>): string[] {
 }
 
 function readStep(step: unknown, source: string): PlannedStep {
-  const { op, urn, oldState, newState, replaceReasons } = isRecord(step) ? step : {};
+  const { op, urn, oldState, newState, replaceReasons, detailedDiff } = isRecord(step) ? step : {};
   if (typeof op !== "string" || typeof urn !== "string") {
     throw new PreviewError(`${source} has a step that does not come from pulumi preview --json`);
   }
@@ -155,6 +159,7 @@ function readStep(step: unknown, source: string): PlannedStep {
     before: isRecord(oldState) ? readState(oldState, type) : undefined,
     after: isRecord(newState) ? readState(newState, type) : undefined,
     replaceReasons: reasons,
+    changedInputs: Object.keys(readRecord(detailedDiff)),
     // A leftover has the operation `delete-replaced`, unless it is deleted ahead of a dependency.
     deletesAtOnce: op === "replace" || (op === "delete" && isLeftOver),
     isLeftOver,
@@ -202,6 +207,7 @@ function linksOf(resource: Readonly<Record<string, unknown>>): Links {
     provider: ofProvider,
     dependsOn: [...dependsOn],
     deletedWith: typeof deletedWith === "string" && deletedWith !== "" ? deletedWith : undefined,
+    keySources: readList(readRecord(propertyDependencies)["existingAccount"]).map(String),
     isComponent: custom !== true,
     isProtected: protect === true,
   };

@@ -45,7 +45,7 @@ function isOwn(step: PlannedStep): boolean {
 }
 
 /** Without `--show-replacement-steps`, only the replacements that follow another one are recognizable: they have no reason. */
-function isDeletedFirst({ op, order, replaceReasons, deletesAtOnce }: PlannedStep): boolean {
+export function isDeletedFirst({ op, order, replaceReasons, deletesAtOnce }: PlannedStep): boolean {
   if (op !== "replace") return deletesAtOnce;
   return order === "deleteFirst" || (order === undefined && replaceReasons.length === 0);
 }

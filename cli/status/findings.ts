@@ -1,7 +1,9 @@
 // Decides what needs attention, and what the user should do about it.
 import { propertyName } from "../../provider/contracts/registry";
 import { describeUntracked, isUnchecked } from "../../provider/keys/lineage";
+import { retainedAccount } from "../../provider/resources/bucket-access/existing-account";
 import { rejectedAtAddress } from "../../provider/resources/bucket-access/findings";
+import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
 import { findingsOfExtras } from "./extras";
@@ -71,7 +73,7 @@ function missingBucketAdvice(declarations: readonly Entry[], noun: string): stri
   return `This stack has only adopted it, ${restore} Otherwise set ${input} to another ${noun}, or remove the resource, and run \`pulumi up\`.`;
 }
 
-function ofKey({ source }: StoredAccess, { key }: Observation): Finding[] {
+function ofKey({ source, entry }: StoredAccess, { key }: Observation): Finding[] {
   if (key === "works" || isUnchecked(key)) return [];
   const messages = {
     dead: "The store rejects the key. Run `pulumi up --refresh` to give the account a new secret.",
@@ -80,7 +82,18 @@ function ofKey({ source }: StoredAccess, { key }: Observation): Finding[] {
     disabled:
       "The account is disabled, perhaps to stop a leak. If that was a mistake, enable it in the store. Otherwise change rotation.trigger and run `pulumi up`.",
   };
-  return [{ code: "dead-key", summary: `key ${key === "missing" ? "dead" : key}`, message: messages[key] }];
+  const isAdopted = source === "driver" && retainedAccount(typed<AccessOutputs>(entry)) !== undefined;
+  const message = isAdopted ? adoptedKeyMessage(key) : messages[key];
+  return [{ code: "dead-key", summary: `key ${key === "missing" ? "dead" : key}`, message }];
+}
+
+/** No update reissues an adopted key, so the user has to supply one that works. */
+function adoptedKeyMessage(key: Observation["key"]): string {
+  const problem =
+    key === "rejected"
+      ? "The store rejects the adopted key's signature. Either its secret is wrong, or a proxy changes the Host header."
+      : "The store does not know the adopted key.";
+  return `${problem} Pass a working key in existingAccount, and run \`pulumi up\`. If a resource of the stack issues the key, give that resource a new name.`;
 }
 
 function ofSecret(

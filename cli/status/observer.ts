@@ -6,9 +6,11 @@ import type { KubernetesClient } from "../../provider/kubernetes/client";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
 import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { retainedAccount } from "../../provider/resources/bucket-access/existing-account";
 import {
   findRevoked,
   observeAccess,
+  tryAdoptedKey,
   type AccessObservation,
 } from "../../provider/resources/bucket-access/observation";
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
@@ -115,7 +117,9 @@ export class Observer {
       isUnchecked(observed.key) && isUnchecked(observed.rights)
         ? observed.key
         : await storeScope.run(accessGuard(this.ctx).scopeOf(outputs), () => findRevoked(this.ctx, outputs));
-    return { ...observed, revoked, ...(await this.#ofBuckets(access)) };
+    const key =
+      retainedAccount(outputs) === undefined ? observed.key : await tryAdoptedKey(this.ctx, outputs);
+    return { ...observed, key, revoked, ...(await this.#ofBuckets(access)) };
   }
 
   async #ofBuckets(access: StoredAccess): Promise<Pick<Observation, "missingBuckets" | "publicAccess">> {

@@ -92,7 +92,7 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
   accessParameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
    * With `driver`: a key that you created in the store. It is written to the Secret, and never changed or revoked.
-   * Required with `s3.backend: "s3"`.
+   * Required with `s3.backend: "s3"`. If another provider of the stack issues the key, set its `waitForPods`.
    *
    * @default the driver issues a key
    */

@@ -33,6 +33,8 @@ export interface RevokeFacts {
   readonly cause: RevokeCause;
   /** The user created the account, and the program uses it through `existingAccount`. */
   readonly adopted?: boolean | undefined;
+  /** The adopted key has `waitForPods`: another provider deletes it as soon as this access releases it. */
+  readonly waitsForPods?: boolean | undefined;
   /** Another resource has the same account. */
   readonly shared?: boolean | undefined;
   /** Why the new key cannot take the old key's place: its grant failed, it is the same key, or the Secret lacks it. */
@@ -62,15 +64,15 @@ export interface RevokeFacts {
 
 export type RevokeDecision =
   | { readonly action: "revoke" }
-  | { readonly action: "wait"; readonly reason: "leaving" | "unknown" | "catchUp" }
-  /** The key stays valid, and this resource stops tracking it. */
+  | { readonly action: "wait"; readonly reason: "leaving" | "unknown" | "catchUp" | "held" }
+  /** This resource stops tracking the key without revoking it. */
   | { readonly action: "release"; readonly reason: "adopted" | "shared" | "sameKey" | "unseen" }
   /** The key stays in the state as a waiting key. */
   | { readonly action: "keep"; readonly reason: "overlap" | "notInSecret" | "upcoming" | "staying" }
   /** The operation fails, so the key stays valid and its state entry remains. */
   | {
       readonly action: "reject";
-      readonly reason: "notGranted" | "notInSecret" | "leaving" | "unknown" | "staying" | "reissue";
+      readonly reason: "notGranted" | "notInSecret" | "leaving" | "unknown" | "staying" | "reissue" | "held";
     };
 
 const revoke = { action: "revoke" } as const;
@@ -78,6 +80,7 @@ const revoke = { action: "revoke" } as const;
 /** Decides what happens to a key. The first rule that applies wins. */
 export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   const { cause, replacement, holders, listed = false, mayWait = false } = facts;
+  if (facts.waitsForPods === true) return decideRelease(facts);
   if (facts.shared === true) return { action: "release", reason: "shared" };
   if (facts.adopted === true) return { action: "release", reason: "adopted" };
   if (replacement === "notGranted") return { action: "reject", reason: replacement };
@@ -110,6 +113,29 @@ export function decideRevoke(facts: RevokeFacts): RevokeDecision {
   if (holders.upcoming.length > 0) return { action: "keep", reason: "upcoming" };
   if (holders.leaving.length > 0) return waitFor("leaving");
   return isStaying && mayWait && facts.mayCatchUp === true ? { action: "wait", reason: "catchUp" } : revoke;
+}
+
+/**
+ * Decides about a key that another provider deletes once the access has released it. Only a delete of ours that waits or
+ * fails holds back that provider's delete. Such a key cannot become a waiting key, so the cause, `whenInUse` and an overlap
+ * do not apply: the key is released when no Pod holds it, and otherwise the update fails.
+ */
+function decideRelease(facts: RevokeFacts): RevokeDecision {
+  const { cause, replacement, holders, mayWait = false } = facts;
+  const release = { action: "release", reason: facts.shared === true ? "shared" : "adopted" } as const;
+  if (cause === "removal") {
+    const ofOwnKey = decideRevoke({ cause, holders, mayWait, forced: facts.forced });
+    return ofOwnKey.action === "wait" ? ofOwnKey : release;
+  }
+  if (replacement === "sameKey") return release;
+  if (replacement !== undefined) return { action: "reject", reason: replacement };
+  if (holders === undefined || facts.forced === true) return release;
+  // The program has asked for this check, so a missing permission stops the update instead of skipping the check.
+  if (holders === "forbidden") return { action: "reject", reason: "unknown" };
+  const action = mayWait ? "wait" : "reject";
+  if (holders === "unknown") return { action, reason: "unknown" };
+  if (holders.leaving.length + holders.upcoming.length + holders.staying.length === 0) return release;
+  return cause === "reissue" ? { action: "reject", reason: "reissue" } : { action, reason: "held" };
 }
 
 /**

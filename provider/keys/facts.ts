@@ -33,7 +33,7 @@ export interface OldKey extends Pick<Situation, "method" | "key" | "successor" |
 }
 
 /** The facts that direct mode and controller mode find out in different ways, so that the caller has to pass them. */
-export type Observations = Pick<RevokeFacts, "adopted" | "shared" | "replacement">;
+export type Observations = Pick<RevokeFacts, "adopted" | "waitsForPods" | "shared" | "replacement">;
 
 export interface GatheredFacts extends RevokeFacts {
   readonly holders?: Holders<SecretUser> | "forbidden" | "unknown" | undefined;
@@ -63,9 +63,8 @@ export async function gatherRevokeFacts(
   const situation = { ...situationOf(ctx, old), waitedMs: limits.mayWait ? waited : undefined };
   const [secret, ...outgoing] = secretsOf(situation);
   const facts = { ...observed, ...situationFacts(situation, Date.now()), ...limits, secret };
-  // If the key stays valid whatever its Pods do, the Pods need not be listed. A `create` lists them anyway, because its
-  // warning names their workloads.
-  if (secret === undefined || (decideRevoke(facts).action !== "revoke" && method !== "create")) return facts;
+  // A `create` always lists the Pods, because its warning names their workloads.
+  if (secret === undefined || (!mayEnd(facts) && method !== "create")) return facts;
 
   return withCluster(ctx, facts, async (client) => {
     const current = await findCurrentSecret(client, secret, method === "delete" ? undefined : account);
@@ -86,6 +85,12 @@ export async function gatherRevokeFacts(
       mayCatchUp: mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0)),
     };
   });
+}
+
+/** False if the key stays valid whatever its Pods do. Another provider may delete an adopted key once it is released. */
+function mayEnd(facts: RevokeFacts): boolean {
+  if (facts.adopted !== true) return decideRevoke(facts).action === "revoke";
+  return facts.replacement === undefined && !(facts.shared === true && facts.cause === "removal");
 }
 
 function situationOf(ctx: RunContext, old: OldKey): Situation {

@@ -13,6 +13,7 @@ import type { WaitingKey } from "./waiting-key";
 
 const maxNamedWorkloads = 20;
 export const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
+const releaseNow = `To release the key now, run \`pulumi up\` with ${waitVariable}=0.`;
 const lateAdvice = " If they still use it then, that update keeps it as a waiting key and succeeds.";
 
 /** Warns that an old key stays valid, once per key and run. @param detail The rest of the sentence. */
@@ -55,12 +56,14 @@ export function waitingLine(
   { access, elapsedMs, isFirst }: { access: string; elapsedMs: number; isFirst: boolean },
 ): string {
   const key = `the old key of access ${access} (${wholeSeconds(elapsedMs)})`;
+  const ending = facts.adopted === true ? "releasing" : "revoking";
   return {
-    leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before revoking ${key}${cutOffNotice(facts)}`,
+    held: `${workloadsOf(facts)}: waiting for the old Pods to exit before ${ending} ${key}`,
+    leaving: `${workloadsOf(facts, "leaving")}: waiting for the old Pods to exit before ${ending} ${key}${cutOffNotice(facts)}`,
     catchUp:
       `${workloadsOf(facts, "staying")}: will lose access within two minutes, unless the Pods restart or reload ` +
       `the Secret. Waiting before revoking ${key}.${isFirst ? preventionAdvice(facts) : ""}`,
-    unknown: `Waiting for the API server before revoking ${key}`,
+    unknown: `Waiting for the API server before ${ending} ${key}`,
   }[reason];
 }
 
@@ -76,12 +79,32 @@ function cutOffNotice(facts: GatheredFacts): string {
   return holders.leaving.some(isIdle) ? ". They lose access unless a rollout starts within two minutes." : "";
 }
 
+type Obstacle = Extract<RevokeDecision, { action: "reject" }>["reason"] | "upcoming";
+
+/** Why a key with `waitForPods` is not released, and what to do. No later update can keep that key, so no overlap helps. */
+function explainHeldKey(reason: Obstacle, facts: GatheredFacts): string {
+  if (reason === "unknown") {
+    const advice =
+      facts.holders === "forbidden" ? ` Allow listing Pods in ${facts.secret?.namespace ?? ""}.` : "";
+    return `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)}${advice}`;
+  }
+  if (reason === "reissue") {
+    return (
+      `because this change deletes the access before its replacement exists, and these workloads use the key: ` +
+      `${workloadsOf(facts)}. Change the key in an update of its own. To switch to a key that the driver issues, ` +
+      "change rotation.trigger first, and remove existingAccount afterwards."
+    );
+  }
+  return (
+    `because these workloads still use it: ${workloadsOf(facts)}. Fix their rollout, restart them or let them ` +
+    `finish, then run \`pulumi up\` again. To wait longer, raise rotation.waitSeconds.${preventionAdvice(facts)}`
+  );
+}
+
 /** Why a key stays valid, and what to do. */
-export function explain(
-  reason: Extract<RevokeDecision, { action: "reject" }>["reason"] | "upcoming",
-  facts: GatheredFacts,
-  successor = "",
-): [ErrorCode, string] {
+export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""): [ErrorCode, string] {
+  if (facts.waitsForPods === true && reason !== "notGranted" && reason !== "notInSecret")
+    return ["OldKeyHeld", `${explainHeldKey(reason, facts)} ${releaseNow}`];
   switch (reason) {
     case "notGranted":
       return [
@@ -92,7 +115,7 @@ export function explain(
       return [
         "SecretNotRotated",
         `because ${secretOf(facts)} does not have the new key yet. Run \`pulumi up --refresh\` without --target ` +
-          "to update the Secret and revoke the key.",
+          `to update the Secret and ${facts.adopted === true ? "release" : "revoke"} the key.`,
       ];
     case "unknown":
       return [
@@ -112,6 +135,7 @@ export function explain(
           `rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
       ];
     }
+    case "held":
     case "staying":
       return [
         "OldKeyHeld",
@@ -138,7 +162,7 @@ export function stillInUse(facts: GatheredFacts): string {
 }
 
 /** Advice on how later rotations can restart the Pods that stay. Each sentence starts with a space, to be appended. */
-function preventionAdvice({ holders, secret }: GatheredFacts): string {
+function preventionAdvice({ holders, secret, adopted }: GatheredFacts): string {
   const workloads = typeof holders === "object" ? holders.staying.map(({ workload }) => workload) : [];
   const canRollOut = workloads.some(
     ({ kind, obstacle }) => obstacle === undefined && rollingKinds.some((known) => known.kind === kind),
@@ -148,11 +172,23 @@ function preventionAdvice({ holders, secret }: GatheredFacts): string {
       ? " To restart them in later rotations, put podAnnotations in their Pod template, or set restartWorkloads on " +
         "the AppBucket or AppDatabase."
       : "";
-  const hasJob = workloads.some(({ obstacle }) => obstacle === "Job");
+  const hasJob = adopted !== true && workloads.some(({ obstacle }) => obstacle === "Job");
   return restart + (hasJob ? " To let Jobs finish during later rotations, set rotation.overlapHours." : "");
 }
 
-/** Names the workloads that lose access by a revoke, and says if any Pods could not be checked. */
+/** We never revoke an adopted key, and cannot tell whether another provider deletes it. */
+function releasedKeyWarning(facts: GatheredFacts): string {
+  const advice =
+    facts.waitsForPods === true || facts.cause === "removal"
+      ? ""
+      : " To make later updates wait for them, set existingAccount.waitForPods.";
+  return (
+    `These workloads have Pods that started with the old key: ${workloadsOf(facts)}. Those Pods lose access when ` +
+    `the key is deleted, which the provider that issued it may do in this update.${advice}`
+  );
+}
+
+/** Names the workloads that lose access by a revoke or a release, and says if any Pods could not be checked. */
 export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFacts): void {
   const { holders, cause, error, secret } = facts;
   if (workloadsOf(facts) !== "") {
@@ -161,7 +197,8 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
         ? "They have no access until they restart with another key."
         : `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
     const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
-    ctx.log.warn("access", access, withCode("OldKeyInUse", text));
+    const warning = facts.adopted === true ? releasedKeyWarning(facts) : text;
+    ctx.log.warn("access", access, withCode("OldKeyInUse", warning));
   }
   for (const former of facts.deniedSecrets ?? []) {
     const text =
@@ -171,7 +208,7 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
   }
   if (error === undefined || (holders === "forbidden" && cause === "removal")) return;
   const advice =
-    holders === "forbidden"
+    holders === "forbidden" && facts.adopted !== true
       ? ` To wait for them, allow listing Pods in ${secret?.namespace ?? ""}, or set rotation.overlapHours.`
       : "";
   const text = `Could not check whether Pods still use the old key in ${secretOf(facts)}.${advice}`;

@@ -155,7 +155,8 @@ export function expectedOverwriteTime(
   current: LiveSecret | undefined,
 ): number | undefined {
   const isOwnKey = key === account.credentials?.key;
-  const replacedAt = parseTime(isOwnKey ? successor?.credentials?.key.grantedAt : key.since);
+  const next = successor?.credentials?.key;
+  const replacedAt = parseTime(isOwnKey ? (next?.grantedAt ?? next?.adoptedAt) : key.since);
   const dataChangedAt = parseTime(annotationOf(current, writtenAtAnnotation));
   return replacedAt === undefined ? undefined : Math.max(replacedAt, dataChangedAt ?? 0);
 }
@@ -286,7 +287,7 @@ function lastDataChange(live: LiveSecret | undefined): number | undefined {
 
 function earliestRead(key: WaitingKey | undefined): Bound {
   const grantedAt = parseTime(key?.grantedAt);
-  return grantedAt === undefined ? "unknown" : grantedAt - clockSkewMs;
+  return grantedAt === undefined ? (parseTime(key?.adoptedAt) ?? "unknown") : grantedAt - clockSkewMs;
 }
 
 function creationTime(live: LiveSecret | undefined): number | undefined {

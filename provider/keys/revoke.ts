@@ -26,6 +26,7 @@ import {
   warnOfValidKey,
   workloadsOf,
 } from "./messages";
+import { periodOfHiddenKey } from "./periods";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
 import { markLeftBehind } from "./replaced-entries";
 import { restartOldPods } from "./restart";
@@ -59,15 +60,17 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
   const { account, key, successor } = old;
   const [decision, facts] = await settle(ctx, account.label, () => factsAboutKey(ctx, old, access));
   ctx.log.secrets.forget(key.accountId);
-  if (decision.action !== "revoke") await markLeftBehind(ctx, old, facts);
+  const isAdopted = facts.adopted === true;
+  if (decision.action !== "revoke" && !isAdopted) await markLeftBehind(ctx, old, facts);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts, successor?.name);
     throw new RejectedError(
       code,
-      `Account ${key.accountId} of access ${account.label} was not revoked, ${reason}`,
+      `Account ${key.accountId} of access ${account.label} was not ${isAdopted ? "released" : "revoked"}, ${reason}`,
     );
   }
   if (decision.action === "keep") reportKeptKey(ctx, old, decision.reason, facts);
+  if (isAdopted) warnOfHolders(ctx, account.label, facts);
   if (decision.action !== "revoke") return decision;
   if (!mayHaveLeaked(old, facts)) await requireAvailable(ctx, old);
   warnOfHolders(ctx, account.label, facts);
@@ -207,6 +210,34 @@ export async function reportReplacedKey(ctx: RunContext, account: Account): Prom
 }
 
 /**
+ * Call after an update has written another adopted key to the same state entry. No delete of ours follows, and the old
+ * key's provider may delete it before any rollout has finished. So this names every workload with a running Pod.
+ */
+export async function reportReplacedAdoptedKey(ctx: RunContext, account: Account): Promise<void> {
+  warnOfHolders(ctx, account.label, await factsAboutAdoptedKey(ctx, account));
+}
+
+/**
+ * Call before an access with `waitForPods` is deleted ahead of a replacement that has another key. Its Pods cannot move
+ * to that key yet, and no later delete of ours could wait for them.
+ *
+ * @throws RejectedError if Pods may hold the key.
+ */
+export async function permitEarlyRelease(ctx: RunContext, account: Account): Promise<void> {
+  const facts = { ...(await factsAboutAdoptedKey(ctx, account)), waitsForPods: true };
+  const decision = decideRevoke(facts);
+  if (decision.action !== "reject") return;
+  const [code, reason] = explain(decision.reason, facts);
+  throw new RejectedError(code, `The key of access ${account.label} was not released, ${reason}`);
+}
+
+/** The facts about an adopted key that its Secret still has. */
+async function factsAboutAdoptedKey(ctx: RunContext, account: Account): Promise<GatheredFacts> {
+  const findPeriod: FindPeriod = (secret) => Promise.resolve(periodOfHiddenKey(secret));
+  return { ...(await gatherReissueFacts(ctx, account, findPeriod, account)), adopted: true };
+}
+
+/**
  * Call after a revert has restored a Secret's earlier key. Pulumi revokes the reverted key next, so this waits until no
  * Pod holds that key.
  *
@@ -253,6 +284,8 @@ async function settle(
     const facts = await gather();
     const decision = decideRevoke(facts);
     const elapsed = Date.now() - start;
+    if (decision.action === "release" && !isFirst)
+      ctx.log.info(`Releasing the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
     if (decision.action === "revoke" && !isFirst)
       ctx.log.info(`Revoking the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
     if (decision.action !== "wait") return [decision, { ...facts, hasWaited: !isFirst }];

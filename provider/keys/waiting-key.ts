@@ -33,6 +33,8 @@ export interface WaitingKey {
   /** The last value of `rotation.overlapHours`. It still applies to this key if the program removes the input. */
   readonly overlapHours?: number;
   readonly grantedAt?: string | null;
+  /** Only for an adopted key: a time before the Secret first had the key, by the API server's clock. */
+  readonly adoptedAt?: string;
   /** The account's record in the store. Present if a refresh found the account there and no state entry listed it. */
   readonly untracked?: { readonly bucketId: string; readonly lineage: string; readonly isNewer: boolean };
   /**

@@ -16,8 +16,9 @@ export class RotationLog {
       const prior = records.find((record) => record.name === name);
       // Only the first read counts: a retry after a lost response sees this run's own write.
       wasPending ??= prior?.state === "granting";
-      // An active account keeps its id, so that `cancel` can reactivate it.
-      wasActive ??= prior?.state === "active" && (prior.adopted === true) === (adopted === true);
+      // An active account keeps its id, so that `cancel` can reactivate it. An adoption starts a new record instead,
+      // because `activate` would drop the mark `adopted` from a record that has the id of another account.
+      wasActive ??= prior?.state === "active" && prior.adopted !== true && adopted !== true;
       const base = wasActive ? records : records.filter((record) => record !== prior);
       const updated = withAccount(base, { name, state: "granting", ...adoptedField(adopted) });
       if (replaced === undefined || replaced.name === name) return updated;

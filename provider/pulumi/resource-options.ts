@@ -34,12 +34,15 @@ export function replaceWithInput({
 // The option `deleteBeforeReplace` overrides the order that `diff` chooses. It is also the only order that a forced
 // replacement knows, which has no effect if it creates the same name first.
 
-/** Deletes an access with a fixed name first, unless it rotates. */
+/** Deletes an access with a fixed name first, unless it rotates or adopts its key. `diff` then chooses the order. */
 export function accessReplacementOrder(
-  args: { readonly name?: unknown; readonly objects?: unknown; readonly rotation?: unknown },
+  args: Partial<Record<"name" | "objects" | "rotation" | "existingAccount", unknown>>,
   opts: pulumi.CustomResourceOptions,
 ): pulumi.CustomResourceOptions {
-  const isFixed = (args.name ?? args.objects ?? undefined) !== undefined && args.rotation === undefined;
+  const isFixed =
+    (args.name ?? args.objects ?? undefined) !== undefined &&
+    args.rotation === undefined &&
+    args.existingAccount === undefined;
   return isFixed ? pulumi.mergeOptions({ deleteBeforeReplace: true }, opts) : opts;
 }
 

@@ -1,3 +1,4 @@
+import * as pulumi from "@pulumi/pulumi";
 import { resolveInput } from "./derive";
 import { secretValues } from "../util/values";
 import type { RunContext } from "../run/context";
@@ -31,4 +32,14 @@ export function withSecretParameters<T extends Parameters>(properties: T): T {
   const { parameters, secretParameters } = properties;
   if (parameters === undefined || secretParameters !== true) return properties;
   return { ...properties, parameters: secretValues(parameters) };
+}
+
+/**
+ * The inputs of an access for its argument `existingAccount`. A secret with one unknown value is wholly unknown, so
+ * `waitForPods` is also passed on its own, where a preview can read it.
+ */
+export function existingAccountInputs(given: { readonly waitForPods?: unknown } | null | undefined) {
+  return given === undefined
+    ? {}
+    : { existingAccount: pulumi.secret(given), waitForPods: given?.waitForPods };
 }

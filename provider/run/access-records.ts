@@ -35,6 +35,8 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
   /** The name that is sent to the driver, or in controller mode that of the BucketAccess object. */
   readonly name: string;
   readonly rotation: RotationSchedule | undefined;
+  /** Its program sets `existingAccount.waitForPods`. */
+  readonly waitsForPods?: boolean;
   readonly times?: KeyTimes;
   /** Absent in controller mode. A renamed or reconfigured Driver does not differ. */
   readonly driver?: {

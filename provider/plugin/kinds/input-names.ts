@@ -2,7 +2,7 @@ import type { Properties } from "../properties";
 import { deploymentProperties } from "../../contracts/traits";
 
 /**
- * Inputs that can differ between a preview and its update: the records of a rotation and of an upgrade, and secret flags, which some
+ * Inputs that can differ between a preview and its update: the records of a rotation and of an upgrade, the setting of an unknown key, and secret flags, which some
  * SDKs omit for unknown values. Saved plans ignore properties that start with two underscores.
  */
 export const hiddenInputs = {
@@ -14,6 +14,7 @@ export const hiddenInputs = {
   __secretParameters: "secretParameters",
   __secretRegion: "secretRegion",
   __secretSettings: "secretSettings",
+  __waitForPods: "waitForPods",
 } as const satisfies Names;
 
 /** Maps stored input names to the provider's names. */

@@ -64,6 +64,8 @@ export interface GrantedAccount extends IssuedCredentials {
   terms?: Omit<ClassTerms, "authenticationType">;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
+  /** See `adoptionTime` in adopted-key.ts. */
+  __adoptedAt?: string;
   /** Absent until the renewal of an expiring token is attempted. */
   renewal?: Renewal;
   /** The identity of the store that has the account. Absent if the driver reports none. */

@@ -11,7 +11,7 @@ import { bundledDriverName } from "../../contracts/driver-name";
 import type { Driver } from "../driver/driver";
 import { accessReplacementOrder, rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resource";
-import { isSecretInput } from "../../pulumi/secret-input";
+import { existingAccountInputs, isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
@@ -89,6 +89,14 @@ export interface ExistingBucketAccount {
    * @default none
    */
   accessToken?: pulumi.Input<string>;
+  /**
+   * Set it if another resource of the stack issues the key, and deletes it when it is replaced. An update that changes
+   * the key then holds back that delete until no Pod has the old key, and fails after `rotation.waitSeconds`. It needs
+   * a component that writes a Secret.
+   *
+   * @default false
+   */
+  waitForPods?: pulumi.Input<boolean>;
 }
 
 /** The properties of a `cosi.Bucket` that an access uses. */
@@ -328,7 +336,7 @@ export class BucketAccess extends DynamicResource {
     const props = {
       ...outputs,
       ...inputs,
-      ...(existingAccount === undefined ? {} : { existingAccount: pulumi.secret(existingAccount) }),
+      ...existingAccountInputs(existingAccount),
       ...(endpoint === undefined ? {} : { defaultEndpoint: endpoint }),
       ...(region === undefined ? {} : { defaultRegion: region }),
       secretEndpoint: isSecretInput(args.endpointOverride ?? endpoint),

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../kubernetes/identity";
 import { warnOfGap } from "../../keys/messages";
+import { permitEarlyRelease } from "../../keys/revoke";
 import type { RunContext } from "../../run/context";
 import { identifyAccess } from "../../run/resource-id";
 import type { DiffStep } from "../../run/steps";
@@ -12,6 +13,7 @@ import { storeOf } from "../driver/store-record";
 import { parametersChanged, sameInputs } from "../shared-plan";
 import { warnOfSharedAccount } from "./account";
 import { warnOfNewFirstBucket } from "./additional-buckets";
+import { changesAwaitedKey } from "./adopted-key";
 import { adopted, retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { inputKeys, type AccessInputs } from "./inputs";
@@ -32,6 +34,10 @@ export async function diff(
   maskGranted(ctx, olds);
   const record = ctx.accesses.at(history);
   const replaces = replacingInputs(olds, news);
+  // If the key's provider deletes first, Pulumi asks whether to delete the access along with the key. No Pod could move
+  // before that delete, so the answer is no, and the access is replaced once the new key exists.
+  const replacesKey = reason === "program" && !rotates(olds, news) && changesAwaitedKey(olds, news);
+  if (replacesKey && !replaces.includes("existingAccount")) replaces.push("existingAccount");
   if (
     replaces.length === 0 &&
     followsRecreatedBucket(ctx, olds) &&
@@ -105,7 +111,7 @@ export function renewsCredentials(olds: AccessOutputs, news: AccessInputs): bool
 /**
  * Chooses the order of a replacement. With a generated name, the new account can exist beside the old one, so it is
  * granted first and workloads keep running. With a fixed name or a Kubernetes object, the old account has to be revoked
- * first.
+ * first, unless one adopted key replaces another: neither uses the name at the driver.
  */
 function planReplacement(
   ctx: RunContext,
@@ -119,8 +125,18 @@ function planReplacement(
     record.expect({ replaced: { ...replacedAccount(ctx, olds), losesBucket } });
     return { changes: true, replaces, deleteBeforeReplace: false };
   }
+  const releasesKey = adopted(olds) !== undefined && changesAwaitedKey(olds, news);
+  if (releasesKey && adopted(news) !== undefined && sameValue(replaces, ["existingAccount"])) {
+    record.expect({ replaced: { ...replacedAccount(ctx, olds), firstName: firstNameOf(olds) } });
+    return { changes: true, replaces, deleteBeforeReplace: false };
+  }
   ctx.accesses.replaceObject(olds.objects?.access.uid, record);
-  record.expect({ precondition: () => requireReplaceable(ctx, olds, news) });
+  const precondition = async () => {
+    await requireReplaceable(ctx, olds, news);
+    if (releasesKey && !containsUnknown(news.existingAccount))
+      await permitEarlyRelease(ctx, accountOf(ctx, olds));
+  };
+  record.expect({ precondition });
   if (olds.granted !== null && retainedAccount(olds) === undefined) warnOfGap(ctx, olds.logicalName);
   return { changes: true, replaces, deleteBeforeReplace: true };
 }

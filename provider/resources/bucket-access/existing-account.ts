@@ -46,6 +46,16 @@ export function maskExisting(ctx: RunContext, { existingAccount }: AccessInputs)
     rememberCredentials(ctx.log, values, [accountId]);
 }
 
+/** Moves `existingAccount.waitForPods` to its own input, so that setting it leaves the stored key as it is. */
+export function withStoredWait({ waitForPods: separate, ...inputs }: AccessInputs): AccessInputs {
+  const given: (ExistingAccount & Pick<AccessInputs, "waitForPods">) | undefined = inputs.existingAccount;
+  if (given === undefined) return inputs;
+  const setting = (value = separate ?? false) => (value ? { waitForPods: value } : {});
+  if (isUnknown(given)) return { ...inputs, ...setting() };
+  const { waitForPods, ...existingAccount } = given;
+  return { ...inputs, existingAccount, ...setting(waitForPods) };
+}
+
 /** Renames `secretAccessKey` to its stored name, so that switching between the two changes nothing. */
 export function withStoredNames(existing: ExistingAccount): ExistingAccount {
   const { secretAccessKey, ...others } = existing;

@@ -81,6 +81,11 @@ export interface AccessInputs
    */
   layoutsHavePrefix?: boolean;
   existingAccount?: ExistingAccount;
+  /**
+   * `existingAccount.waitForPods`. It is an input of its own, because `existingAccount` is secret, and is wholly unknown in
+   * a preview that does not know the key. Absent unless it is true or unknown.
+   */
+  waitForPods?: boolean;
   additionalBuckets?: AdditionalBucketInput[];
   objects?: AccessObjects;
 }
@@ -117,6 +122,7 @@ export const inputKeys = [
   "tokenFile",
   "layoutsHavePrefix",
   "existingAccount",
+  "waitForPods",
   "additionalBuckets",
   ...secretOptionNames,
   "objects",

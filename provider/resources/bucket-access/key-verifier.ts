@@ -10,7 +10,7 @@ import { CosiError, withCode, type ErrorCode } from "../../util/errors";
 import type { CheckedInputs } from "./inputs";
 import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
 import { parseStoreUrl } from "./secret-data";
-import { storeSetting } from "./store-address";
+import { storeSetting, type DriverSettings } from "./store-address";
 
 /**
  * Turns verification off whatever the state says. `destroy` runs no program, so changing `verifyCredentials` would not
@@ -37,16 +37,40 @@ export class KeyVerifier {
     access: CheckedInputs,
     granted: GrantedCredentials | null = null,
   ): KeyVerifier | undefined {
+    const isOn = ctx.drivers.current(access.driver).verifyCredentials === true;
+    return isOn && process.env[overrideVariable] !== "false"
+      ? KeyVerifier.of(ctx, access, granted)
+      : undefined;
+  }
+
+  /**
+   * Tries a key once at the Driver's own address, whether or not verification is on. The address in the credentials is
+   * meant for Pods, and may lead to another server from this machine, so it is never tried.
+   *
+   * @returns `undefined` if there is no S3 key, or the Driver's settings have no address.
+   */
+  static async tryAtDriver(
+    ctx: RunContext,
+    access: CheckedInputs,
+    granted: GrantedCredentials | null,
+  ): Promise<ProbeResult | undefined> {
+    if (addressOf(ctx.drivers.current(access.driver)) === undefined) return undefined;
+    return KeyVerifier.of(ctx, access, granted)?.probe();
+  }
+
+  private static of(
+    ctx: RunContext,
+    access: CheckedInputs,
+    granted: GrantedCredentials | null,
+  ): KeyVerifier | undefined {
     const driver = ctx.drivers.current(access.driver);
-    if (driver.verifyCredentials !== true || process.env[overrideVariable] === "false") return undefined;
     if (granted === null || "entries" in granted || access.authenticationType !== "Key") return undefined;
     const { defaultEndpoint, defaultRegion, bucketInfo } = access;
     const defaults = { endpoint: defaultEndpoint, region: defaultRegion, bucketInfo };
     const { accessKeyId, accessSecretKey, endpoint, region } = readCredentials(granted, "IAM", defaults);
     // The endpoint in the credentials is meant for workloads, and often works only inside the cluster. The address that
     // the bundled driver uses works from this machine, so it is preferred.
-    const service = driver.s3?.service;
-    const driverAddress = service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
+    const driverAddress = addressOf(driver);
     const addresses =
       driverAddress === undefined ? new Set([access.endpointOverride, endpoint]) : [driverAddress];
     const signsV2 = bucketInfo?.protocol === "S3" && bucketInfo.signatureVersion === "S3V2";
@@ -199,6 +223,11 @@ export class KeyVerifier {
       return { outcome: "unreachable", detail: error.detail };
     }
   }
+}
+
+function addressOf(driver: DriverSettings): string | undefined {
+  const service = driver.s3?.service;
+  return service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
 }
 
 function failsAuthentication(outcome: ProbeResult["outcome"]): boolean {

@@ -6,7 +6,7 @@ import { storeScope } from "../../driver/call/store-scope";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
 import type { KeyEvidence } from "../../keys/decision";
 import { isUnchecked } from "../../keys/lineage";
-import { reportReplacedKey } from "../../keys/revoke";
+import { reportReplacedAdoptedKey, reportReplacedKey } from "../../keys/revoke";
 import { driftOf } from "../../lifecycle/objects";
 import { UnwantedGrantError } from "../../lifecycle/model";
 import { FailedResourceError, withNothingCreated } from "../../pulumi/failed";
@@ -57,6 +57,7 @@ import {
   revokeOrphanInStatus,
   revokeOrphans,
 } from "./remove";
+import { adoptionTime } from "./adopted-key";
 import { withStoreAddress } from "./adopted-address";
 
 export async function create(
@@ -74,7 +75,8 @@ export async function create(
       await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
     await guardReissue(ctx, inputs);
-    return grant(ctx, inputs, { waitingKeys: replaced?.account.waitingKeys, inState });
+    const account = await grant(ctx, inputs, { waitingKeys: replaced?.account.waitingKeys, inState });
+    return { ...account, ...(await adoptionTime(ctx, inputs, account)) };
   });
   return { id: inputs.name, outs };
 }
@@ -89,8 +91,11 @@ export async function update(
   const outs = await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs));
   // A repair ends the old key at once. A renewed token is different, because the old token works until it expires.
   const [before, after] = [olds, plain(outs) as AccessOutputs].map(({ granted }) => loginOf(granted));
-  if (!sameValue(before, after) && !needsRenewal(olds, inputs) && adopted(inputs) === undefined)
-    await reportReplacedKey(ctx, accountOf(ctx, olds));
+  if (!sameValue(before, after) && !needsRenewal(olds, inputs))
+    await (adopted(inputs) === undefined ? reportReplacedKey : reportReplacedAdoptedKey)(
+      ctx,
+      accountOf(ctx, olds),
+    );
   return { outs };
 }
 
@@ -137,7 +142,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     ...repaired,
     granted: await withCurrentAddress(ctx, olds, inputs, repaired?.granted ?? granted),
   };
-  return keepAccount(ctx, olds, inputs, current);
+  return keepAccount(ctx, olds, inputs, { ...current, ...select(olds, ["__adoptedAt"]) });
 }
 
 /** Gives the credentials the address that the Driver has now. */

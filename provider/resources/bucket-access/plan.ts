@@ -1,5 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { adopted, existingAccountProblem, withoutLineEnds, withStoredNames } from "./existing-account";
+import {
+  adopted,
+  existingAccountProblem,
+  withoutLineEnds,
+  withStoredNames,
+  withStoredWait,
+} from "./existing-account";
+import { warnOfUnseenPods } from "./adopted-key";
 import { nameAccount } from "./naming";
 import { rotationProblem, type Rotation } from "./rotation";
 import type { AccessInputs } from "./inputs";
@@ -54,7 +61,7 @@ export function check(
 ): pulumi.dynamic.CheckResult<AccessInputs> {
   const { nameIsSecret, workloadSecret, __liveClass: liveClass } = history.options;
   const failures = new CheckFailures();
-  const news = withoutLineEnds(ctx, history.stored ?? olds, withoutNestedNulls(program));
+  const news = withoutLineEnds(ctx, history.stored ?? olds, withStoredWait(withoutNestedNulls(program)));
   const inputs: AccessInputs = {
     ...news,
     driver: keepIdentity(ctx, olds.driver, news.driver),
@@ -96,6 +103,7 @@ export function check(
     recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkEnforcedRights(ctx, failures, inputs);
+  warnOfUnseenPods(ctx, history, inputs);
   checkSecretOptions(failures, olds, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");
   declareAccount(ctx, failures, history, news, { ...inputs, name });

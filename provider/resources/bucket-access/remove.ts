@@ -8,6 +8,7 @@ import type { KeyEvidence, RevokeDecision } from "../../keys/decision";
 import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import { deleteCall, revokeWaitingKeys } from "../../keys/waiting-list";
 import { maskParameters } from "../../pulumi/secret-input";
+import type { Entry } from "../../keys/situation";
 import type { RunContext } from "../../run/context";
 import type { Observations } from "../../keys/facts";
 import { errorText } from "../../util/error-text";
@@ -16,6 +17,7 @@ import { identifyAccess } from "../../run/resource-id";
 import { deleteAtDriver } from "../bucket/calls";
 import { accessLifecycle } from "../model-registry";
 import { issuedFields, type KnownAccount } from "./account";
+import { observeAdoptedKey } from "./adopted-key";
 import { isShared, isUsedElsewhere, recoverAccount, sendRevoke, type RevocableAccount } from "./calls";
 import { retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
@@ -39,11 +41,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
   if (record.key(outputs.name).revokedAs === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);
 
-  const observed: Observations = {
-    shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
-    adopted: retainedAccount(outputs) !== undefined,
-    replacement: sharesLogin(ctx, outputs) ? "sameKey" : undefined,
-  };
+  const observed = observeKey(ctx, outputs, call.successor);
   const send = async (permit: RevokePermit) => {
     await revokeWaitingTokens(ctx, outputs, outputs);
     await revokeEntry(permit, ctx, outputs, { isFinal: deletion.planned !== "deleteFirst" });
@@ -66,8 +64,16 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
   }
   if (decision.action === "keep")
     await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
-  else if (decision.action === "release") await releaseAccount(ctx, outputs, decision.reason);
+  else if (decision.action === "release") await releaseAccount(ctx, outputs, decision.reason, observed);
   else await releaseAllObjects(ctx, outputs);
+}
+
+function observeKey(ctx: RunContext, outputs: AccessOutputs, successor: Entry | undefined): Observations {
+  if (retainedAccount(outputs) !== undefined) return observeAdoptedKey(ctx, outputs, successor);
+  return {
+    shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
+    replacement: sharesLogin(ctx, outputs) ? "sameKey" : undefined,
+  };
 }
 
 /** Drops an account from the state without revoking it. */
@@ -75,6 +81,7 @@ async function releaseAccount(
   ctx: RunContext,
   outputs: AccessOutputs,
   reason: Extract<RevokeDecision, { action: "release" }>["reason"],
+  { waitsForPods = false }: Observations,
 ): Promise<void> {
   if (reason === "sameKey") {
     warnOfSharedLogin(ctx, outputs);
@@ -83,8 +90,11 @@ async function releaseAccount(
   if (reason === "shared") return releaseUnusedObjects(ctx, outputs);
   await lifecycleOf(ctx, outputs)?.requireOwn();
   const { accountId = "" } = outputs.existingAccount ?? {};
-  const text = `the adopted account ${accountId} was retained. Delete it in the store once nothing uses its key.`;
-  ctx.log.warn("access", outputs.name, text);
+  const text =
+    `this access no longer uses the adopted account ${accountId}, and does not revoke it. Unless another provider ` +
+    "deletes its key, delete it in the store once nothing uses it.";
+  // With `waitForPods`, the program has said that another provider deletes the key.
+  if (!waitsForPods) ctx.log.warn("access", outputs.name, text);
   await releaseAllObjects(ctx, outputs);
 }
 

@@ -37,6 +37,7 @@ export function accountOf(
     label: access.logicalName,
     name,
     rotation: access.rotation,
+    waitsForPods: access.waitForPods === true,
     times: keyTimesOf(access),
     driver: { reference: access.driver, differsFrom: (other) => isOtherDriver(access.driver, other) },
     buckets: bucketsOf(access),
@@ -66,6 +67,7 @@ function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
     // `grantedAt` of a renewed account dates only its latest token. Older Pods can hold its earlier tokens, so the time
     // is left unknown.
     grantedAt: renewal === undefined ? (access.grantedAt ?? null) : null,
+    ...(access.__adoptedAt !== undefined && { adoptedAt: access.__adoptedAt }),
     terms: { parameters, policyActions, serviceAccount, issued },
     additionalBuckets,
     owners: ownersOf(access),

@@ -233,7 +233,7 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
     credentials: secretOutput(storedCredentials),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
-    ...select(account, ["renewal", "__repairFailed", "__unconfirmedBuckets"]),
+    ...select(account, ["renewal", "__adoptedAt", "__repairFailed", "__unconfirmedBuckets"]),
     checksum:
       storedCredentials === null
         ? null

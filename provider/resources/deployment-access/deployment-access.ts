@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import type { BucketAccessRotation } from "../bucket-access/bucket-access";
 import type { AuthenticationType } from "../../contracts/contract";
 import type { Deployment } from "../deployment/deployment";
@@ -6,7 +6,7 @@ import { bucketRecordInput } from "../driver/record-input";
 import type { Driver } from "../driver/driver";
 import { accessReplacementOrder, rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resource";
-import { isSecretInput } from "../../pulumi/secret-input";
+import { existingAccountInputs, isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
@@ -18,6 +18,14 @@ export interface ExistingDeploymentAccount {
   accountId: pulumi.Input<string>;
   /** Named entries, each a map of keys, as a driver would return them. Secret in the state. */
   credentials: pulumi.Input<Record<string, pulumi.Input<Record<string, pulumi.Input<string>>>>>;
+  /**
+   * Set it if another resource of the stack issues the key, and deletes it when it is replaced. An update that changes
+   * the key then holds back that delete until no Pod has the old key, and fails after `rotation.waitSeconds`. It needs
+   * a component that writes a Secret.
+   *
+   * @default false
+   */
+  waitForPods?: pulumi.Input<boolean>;
 }
 
 /** The properties of a `cosi.Deployment` that an access uses. */
@@ -136,7 +144,7 @@ export class DeploymentAccess extends DynamicResource {
     const props = {
       ...outputs,
       ...inputs,
-      ...(existingAccount === undefined ? {} : { existingAccount: pulumi.secret(existingAccount) }),
+      ...existingAccountInputs(existingAccount),
       driver: driver.reference(),
       deploymentName: deployment.id,
       deploymentId: deployment.deploymentId,

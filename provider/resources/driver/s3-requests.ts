@@ -113,8 +113,12 @@ function rejectNewKey(failures: CheckFailures, kind: "bucket" | "access", inputs
       reject(`The contract ${driver.contract} needs one for each bucket. Use cosi.v1alpha1.`);
   } else if (existingAccount === undefined) {
     reject("Create a key in the store and pass it as existingAccount.");
-  } else if (rotation !== undefined && !isUnknown(rotation)) {
-    reject("Remove rotation. To rotate, create a key in the store and change existingAccount.");
+  } else if (isRecord(rotation)) {
+    // `waitSeconds` also limits the wait for the Pods of an adopted key. The other settings need keys that we issue.
+    const given = ["trigger", "everyDays", "overlapHours", "whenInUse"].filter((name) => name in rotation);
+    if (given.length === 0) return;
+    const names = given.map((name) => `rotation.${name}`).join(" and ");
+    reject(`Remove ${names}. To rotate, create a key in the store and change existingAccount.`);
   }
 }
 

@@ -133,11 +133,11 @@ interface AccessCodes {
   AccessInterrupted: never;
   /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. Let the update restart its workloads, or move them to a second access first. */
   FirstBucketChanged: never;
-  /** Workloads still use an old key, so it was not revoked or reissued. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
+  /** Workloads still use an old key, so it was not revoked, reissued or released to the provider that deletes it. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
   OldKeyHeld: never;
-  /** Warning: the named workloads started with a key that is now revoked. Restart them. For later rotations, use `podAnnotations` or `restartWorkloads`, or for Jobs `rotation.overlapHours`. */
+  /** Warning: the named workloads started with a key that is now revoked, or that another provider may delete. Restart them. For later rotations, use `podAnnotations` or `restartWorkloads`, or for Jobs `rotation.overlapHours`. For a key from `existingAccount`, set its `waitForPods`. */
   OldKeyInUse: never;
-  /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. */
+  /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. `waitForPods` on a resource that writes no Secret also gives this warning. */
   PodsUnchecked: never;
   /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. `podAnnotations` or `restartWorkloads` restart the workloads in later rotations. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
   OldKeyValid: never;

@@ -10,6 +10,7 @@ import {
 const none = { leaving: [], upcoming: [], staying: [] };
 const leaving = { ...none, leaving: ["web"] };
 const newer = { isNewer: true, secret: "photos" };
+const awaited = { adopted: true, waitsForPods: true };
 const staying = { ...none, staying: ["web"] };
 
 describe("the decision to revoke a key [DATA-015]", () => {
@@ -38,6 +39,21 @@ describe("the decision to revoke a key [DATA-015]", () => {
       "a prediction without a response",
       { holders: "unknown", assumeHeld: true },
       "keep reject reject revoke",
+    ],
+    ["waitForPods and no holder", { ...awaited, holders: none }, "release release release release"],
+    ["waitForPods and a rollout", { ...awaited, holders: leaving, mayWait: true }, "wait wait wait wait"],
+    ["waitForPods and a Job", { ...awaited, holders: staying, mayWait: true }, "wait wait wait release"],
+    [
+      "waitForPods at the limit, whatever the other settings",
+      { ...awaited, holders: staying, whenInUse: "revoke", overlap: "cancelled", shared: true },
+      "reject reject reject release",
+    ],
+    ["waitForPods without the right", { ...awaited, holders: "forbidden" }, "reject reject reject release"],
+    ["waitForPods without a response", { ...awaited, holders: "unknown" }, "reject reject reject release"],
+    [
+      "waitForPods when forced",
+      { ...awaited, holders: staying, forced: true },
+      "release release release release",
     ],
     ["a newer key without a Secret", { isNewer: true }, "release release release revoke"],
     ["a newer key without the right", { ...newer, holders: "forbidden" }, "release release release revoke"],

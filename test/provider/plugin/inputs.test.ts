@@ -147,6 +147,14 @@ describe("inputs of an untyped program", () => {
     beginRun();
   });
 
+  it("keep existingAccount.waitForPods readable beside an unknown key", async () => {
+    const urn = "urn:pulumi:dev::shop::cosi:index:BucketAccess::one";
+    const key = { accountId: unknown, accessKeyId: unknown, accessSecretKey: unknown };
+    const news = { bucket, existingAccount: { ...key, waitForPods: true } };
+    const { inputs } = await check(ctx, kindOf("cosi:index:BucketAccess"), urn, {}, news);
+    assert.deepEqual([inputs["__waitForPods"], inputs["existingAccount"]], [true, secret(key)]);
+  });
+
   for (const [type, inputs, pattern] of wrong) {
     it(`are validated against the schema: ${type} with ${inWords(inputs)}`, async () => {
       const failures = await failuresOf(type, inputs);

@@ -55,7 +55,7 @@ const wrong: readonly (readonly [type: keyof typeof resources, inputs: Propertie
   [
     "BucketAccess",
     { existingAccount: hush },
-    "existingAccount must be a map with accountId, accessKeyId, secretAccessKey, accessSecretKey, accessToken, not a string",
+    "existingAccount must be a map with accountId, accessKeyId, secretAccessKey, accessSecretKey, accessToken, waitForPods, not a string",
   ],
   [
     "BucketAccess",

@@ -1,5 +1,10 @@
 import assert from "node:assert/strict";
+import { once } from "node:events";
+import { createServer, type AddressInfo } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
+import { s3Variables } from "../../../../provider/driver/s3-settings";
+import { tryAdoptedKey } from "../../../../provider/resources/bucket-access/observation";
+import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
 import { answers, alwaysOkDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
@@ -83,7 +88,16 @@ describe("an access with an existing account", () => {
       assert.equal(await failuresOf(settings, { existingAccount: unknown }), "");
       const newKey = await failuresOf(settings, { existingAccount: undefined });
       assert.match(newKey, /UnsupportedFeature.*pass it as existingAccount/);
-      assert.match(await failuresOf(settings, { rotation: { everyDays: 30 } }), /Remove rotation/);
+      assert.equal(await failuresOf(settings, { rotation: { waitSeconds: 600 } }), "");
+      for (const [name, value] of Object.entries({
+        everyDays: 30,
+        trigger: 1,
+        overlapHours: 1,
+        whenInUse: "keep",
+      })) {
+        const rotation = { [name]: value, waitSeconds: 600 };
+        assert.ok((await failuresOf(settings, { rotation })).includes(`Remove rotation.${name}. `), name);
+      }
     }
   });
 
@@ -113,6 +127,46 @@ describe("an access with an existing account", () => {
       assert.deepEqual(addressOf(await access.update(outputs, inputs(renewed))), addressOf(outputs));
     });
     assert.match(warnings.join(), /did not report the address/);
+  });
+
+  it("is tried only at the Driver's address, and is unchecked if that does not respond", async () => {
+    let requests = 0;
+    const server = createServer((socket) => {
+      requests += 1;
+      socket.destroy();
+    });
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { outputs } = await access.create(inputs({ defaultEndpoint: address }));
+    async function tryWith(environment: object) {
+      beginRun();
+      const stored = { ...outputs, driver: { ...driverReference(driver.endpoint), environment } };
+      const result = await tryAdoptedKey(ctx, stored as unknown as AccessOutputs);
+      return [typeof result === "object" && result.isPermanent, requests];
+    }
+    try {
+      assert.deepEqual(await tryWith({}), [true, 0]);
+      assert.deepEqual(await tryWith({ [s3Variables.endpoint]: address }), [true, 1]);
+    } finally {
+      server.close();
+    }
+  });
+
+  it("warns that waitForPods finds no Pods of a core access", async () => {
+    const program = inputs({ existingAccount: { ...existingAccount, waitForPods: true } });
+    const warnings = await printed(() => access.check({}, program));
+    assertCode(warnings.join(), "PodsUnchecked", "AppBucketAccess");
+  });
+
+  it("replaces a key with waitForPods before it deletes the old entry, also under a fixed name", async () => {
+    const program = (key: unknown) => inputs({ name: "fixed", existingAccount: key, waitForPods: true });
+    let outputs: Properties = {};
+    await printed(async () => ({ outputs } = await access.create(program(existingAccount))));
+    for (const key of [unknown, { ...existingAccount, accessSecretKey: "another-secret" }]) {
+      beginRun();
+      const diff = await access.diff(outputs, (await access.check(outputs, program(key))).inputs);
+      assert.deepEqual(diff, { changes: true, replaces: ["existingAccount"], deleteBeforeReplace: false });
+    }
   });
 
   it("accepts secretAccessKey as another name for accessSecretKey, but not both", async () => {
@@ -154,7 +208,7 @@ describe("an access with an existing account", () => {
     assert.notEqual(updated["checksum"], outputs["checksum"]);
     beginRun();
     const warnings = await printed(() => access.delete(updated));
-    assert.match(warnings.join(), /made-by-hand.*retained/);
+    assert.match(warnings.join(), /made-by-hand, and does not revoke it/);
     assert.deepEqual(driver.calls, []);
   });
 
