@@ -18,6 +18,7 @@ import { nameOfUrn, typeOfUrn } from "../review/resources";
 import { InterruptedError } from "../run-pulumi";
 import { UsageError, parseFlags } from "../usage-error";
 import { parseAllowed, withAllowed } from "./allowed";
+import { clustersOf } from "./observer";
 import { renderDetails, renderTable } from "./render";
 import type { AccessStatus } from "./report";
 import { hasEncryptedSchedule, statusOf } from "./stack-status";
@@ -87,6 +88,7 @@ export const statusCommand: Command = {
     // Both run Pulumi. If they ran together in a terminal, each would ask for the passphrase.
     if (terminal.askSecret !== undefined) await reading;
     const [{ resources, accesses: all }, ctx] = await Promise.all([reading, contextFor(values, terminal)]);
+    ctx?.clusters.allowLocalKubeconfig(clustersOf(all));
     const accesses = name === undefined ? all : named(all, name);
     const checked = await statusOf(resources, {
       ctx,
@@ -104,9 +106,21 @@ export const statusCommand: Command = {
     if (values.json) terminal.out(json({ offline: values.offline, accesses: result }));
     else if (name === undefined) terminal.out(renderTable(result, view));
     else terminal.out(result.map((access) => renderDetails(access, view)).join("\n"));
+    if (mayLackVariable(result)) terminal.err(escHint);
     return exitCodeOf(result);
   },
 };
+
+const escHint =
+  "Pulumi does not pass the variables of an ESC environment to this command. If the stack uses one, run\n" +
+  "`pulumi env run <environment> -- node_modules/.bin/pulumi-cosi status`.\n";
+
+/** True if a check failed for lack of the store's credentials or of a kubeconfig. */
+function mayLackVariable(accesses: readonly AccessStatus[]): boolean {
+  return accesses.some(({ unchecked }) =>
+    unchecked.some(({ failed, reason }) => failed && /missing from the environment|KUBECONFIG/.test(reason)),
+  );
+}
 
 /** A failed check outranks a finding, because it may hide others. */
 export function exitCodeOf(accesses: readonly AccessStatus[]): number {

@@ -222,6 +222,11 @@ export class Observer {
   }
 }
 
+/** The clusters that hold the Secrets of the accesses. */
+export function clustersOf(accesses: readonly StoredAccess[]): KubernetesTarget[] {
+  return accesses.flatMap(({ secret }) => (secret && locationOf(secret).kubernetes) ?? []);
+}
+
 function locationOf({ entry: { outputs }, paths }: StoredSecret): WorkloadSecret {
   const [target, namespace, name] = paths.map((path) => hiddenOrValue(outputs, path));
   // An app component's Secret records its cluster itself.

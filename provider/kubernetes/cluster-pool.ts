@@ -4,7 +4,13 @@ import type { Logger } from "../util/logger";
 import { canonical, nonEmpty } from "../util/values";
 import { KubernetesClient } from "./client";
 import { ClusterMoves, OtherClusterError } from "./cluster-move";
-import { resolveTarget, type ResolvedTarget } from "./kubeconfig";
+import {
+  isMissingFile,
+  readKubeconfig,
+  resolveTarget,
+  type KubeconfigOrigin,
+  type ResolvedTarget,
+} from "./kubeconfig";
 import type { KubernetesTarget } from "./target";
 import { openTransport } from "./transport";
 
@@ -22,6 +28,8 @@ export class ClusterPool {
   readonly #clients = new Map<string, Promise<KubernetesClient>>();
   readonly #unreachable = new Set<string>();
   #config: StackConfig = {};
+  /** Set by {@link allowLocalKubeconfig}. */
+  #recordedTargets: readonly KubernetesTarget[] | undefined;
 
   constructor(private readonly log: Logger) {}
 
@@ -52,12 +60,68 @@ export class ClusterPool {
     return resolveTarget(target, this.#config);
   }
 
-  /** @throws OtherClusterError if the server is not the cluster that the target records. */
-  async connect(recordedTarget: KubernetesTarget): Promise<KubernetesClient> {
+  /**
+   * For commands that only read, on another machine than the last update. If a target's kubeconfig file does not exist,
+   * the environment's kubeconfig replaces it, provided that it leads to the recorded cluster.
+   *
+   * @param recorded The stack's targets. They identify the cluster of a target that has the same settings but records
+   * no UID, such as that of a Driver's `credentialsFromSecret`.
+   */
+  allowLocalKubeconfig(recorded: readonly KubernetesTarget[]): void {
+    this.#recordedTargets = recorded;
+  }
+
+  /**
+   * @param expectedUid The recorded cluster, if the caller compares it itself and therefore leaves it out of the target.
+   * @throws OtherClusterError if the server is not the cluster that the target records.
+   */
+  async connect(recordedTarget: KubernetesTarget, expectedUid?: string | null): Promise<KubernetesClient> {
     const target = this.moves.follow(recordedTarget);
-    const { kubeconfig, context } = this.resolve(target);
-    const configuredBy = target.kubeconfig === kubeconfig ? "program" : "stack";
-    const key = this.#keyOf(target);
+    const recorded = target.clusterUid ?? null;
+    const resolved = this.resolve(target);
+    const file = nonEmpty(target.kubeconfig);
+    if (this.#recordedTargets !== undefined && file !== undefined && (await isMissingFile(file))) {
+      const same = this.#recordedTargets.find(
+        ({ kubeconfig, context }) => kubeconfig === file && nonEmpty(context) === resolved.context,
+      );
+      const uid = nonEmpty(recorded ?? expectedUid ?? same?.clusterUid);
+      if (uid !== undefined) return this.#connectLocally(file, resolved.context, uid);
+    }
+    const client = await this.#open(
+      resolved,
+      target.kubeconfig === resolved.kubeconfig ? "program" : "stack",
+    );
+    if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
+      throw new OtherClusterError(client.server, client.clusterUid, recorded);
+    }
+    return client;
+  }
+
+  /** Each machine may have its own name for the context, so the current one applies if the recorded one is absent. */
+  async #connectLocally(
+    file: string,
+    recordedContext: string | undefined,
+    uid: string,
+  ): Promise<KubernetesClient> {
+    const { context } = await readKubeconfig(undefined, recordedContext).catch(() =>
+      readKubeconfig(undefined, undefined),
+    );
+    const client = await this.#open({ kubeconfig: undefined, context }, "program");
+    if (client.clusterUid === uid) return client;
+    const problem =
+      client.clusterUid === null
+        ? "may not read the namespace kube-system, which identifies the cluster"
+        : `leads to another cluster, ${client.server}`;
+    throw new CosiError(
+      "InvalidKubeconfig",
+      `The stack's kubeconfig ${file} does not exist on this machine, and the local context ${JSON.stringify(context)} ` +
+        `${problem}. Set KUBECONFIG to a kubeconfig for the cluster whose kube-system has the UID ${uid}.`,
+    );
+  }
+
+  #open(resolved: ResolvedTarget, configuredBy: KubeconfigOrigin): Promise<KubernetesClient> {
+    const { kubeconfig, context } = resolved;
+    const key = keyOf(resolved);
     let opening = this.#clients.get(key);
     if (opening === undefined) {
       opening = openTransport(this.log, kubeconfig, context, { configuredBy }).then((transport) =>
@@ -73,17 +137,12 @@ export class ClusterPool {
         },
       );
     }
-    const client = await opening;
-    const recorded = target.clusterUid ?? null;
-    if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
-      throw new OtherClusterError(client.server, client.clusterUid, recorded);
-    }
-    return client;
+    return opening;
   }
 
   /** True if this run has tried to connect to the target, and has never reached its API server. */
   isUnreachable(target: KubernetesTarget): boolean {
-    return this.#unreachable.has(this.#keyOf(this.moves.follow(target)));
+    return this.#unreachable.has(keyOf(this.resolve(this.moves.follow(target))));
   }
 
   /** True if the target's provider has `deleteUnreachable`. The stack's setting is that of the default provider. */
@@ -91,10 +150,10 @@ export class ClusterPool {
     const isDefault = nonEmpty(target.kubeconfig ?? target.context) === undefined;
     return (target.deleteUnreachable ?? (isDefault ? this.#config.deleteUnreachable : undefined)) === "true";
   }
+}
 
-  #keyOf(target: KubernetesTarget): string {
-    return canonical([this.resolve(target), process.env["KUBECONFIG"]]);
-  }
+function keyOf(target: ResolvedTarget): string {
+  return canonical([target, process.env["KUBECONFIG"]]);
 }
 
 /** Tools that delete a cluster also remove it from the kubeconfig. A server that rejects credentials still exists. */

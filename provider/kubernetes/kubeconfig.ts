@@ -41,6 +41,11 @@ export function isKubeconfigText(kubeconfig: string): boolean {
   return /[\n{]/.test(kubeconfig) || /^\s*apiVersion\s*:/.test(kubeconfig);
 }
 
+/** True if a kubeconfig is a path at which this machine has no file. */
+export async function isMissingFile(kubeconfig: string): Promise<boolean> {
+  return !isKubeconfigText(kubeconfig) && !(await exists(expandHome(kubeconfig)));
+}
+
 /**
  * Loads a kubeconfig from its contents or path and selects a context. The default is the merged `KUBECONFIG`
  * files or `~/.kube/config`, then the Pod's service account. Errors never quote credentials.

@@ -37,7 +37,7 @@ export async function connectCluster(
   { kubeconfig, context, clusterUid }: ClusterSettings,
   input: string,
 ): Promise<KubernetesClient> {
-  const client = await clusters.connect({ kubeconfig, context }).catch((error: unknown) => {
+  const client = await clusters.connect({ kubeconfig, context }, clusterUid).catch((error: unknown) => {
     throw toConnectFailure(error, "get");
   });
   const expected = clusterUid ?? client.clusterUid;
