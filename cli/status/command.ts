@@ -117,8 +117,9 @@ const escHint =
 
 /** True if a check failed for lack of the store's credentials or of a kubeconfig. */
 function mayLackVariable(accesses: readonly AccessStatus[]): boolean {
+  const absence = /missing from the environment|No cluster is configured|does not exist on this machine/;
   return accesses.some(({ unchecked }) =>
-    unchecked.some(({ failed, reason }) => failed && /missing from the environment|KUBECONFIG/.test(reason)),
+    unchecked.some(({ failed, reason }) => failed && absence.test(reason)),
   );
 }
 
