@@ -219,6 +219,12 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "--replace of an access whose rights change too, with an overlap": `minio minio
+    staging add slot=a app; staging set-rotation of=a overlap=48; staging up-once
+    staging change-limit slot=a limit=backup; staging up-replace slot=a role=main`,
+  "the repair of a key whose class has been edited since its grant": `minio minio
+    staging add slot=b access=wo class delete; staging up; staging remove slot=b
+    staging up-in-outage at=1 then=retry; staging change-limit slot=b limit=backup; staging import-state age=1`,
   "a rename whose rollout fails, and then a change of Driver": `minio minio
     staging declare-drivers; staging add slot=a unprotected app; staging up-once
     staging start-pods of=a kind=recreate; staging rename slot=a alias; staging up-failing-rollout

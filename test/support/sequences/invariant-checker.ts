@@ -273,10 +273,14 @@ export class InvariantChecker {
       )
       .filter((each) => continues(each, { name: access, aliases: [] }));
     const serviceAccount = [declared?.namespace, declared?.serviceAccount].join("/");
+    const account: Address = `${store}/${accessKeyId}`;
+    // A repair gives an existing account a new secret, and keeps the rights of that account's grant.
+    const earlier = [...this.#keys.values()].findLast((one) => one.account === account);
+    const inherited = earlier && this.observation.accounts.has(account) ? earlier.grantedAs : [];
     const key = this.#keys.get(id) ?? {
-      ...{ stack: stack.name, account: `${store}/${accessKeyId}`, accessKeyId, secretAccessKey },
+      ...{ stack: stack.name, account, accessKeyId, secretAccessKey },
       role: arn === "" ? undefined : { arn, serviceAccount },
-      grantedAs: declared && { mode: declared.mode, limit: declared.limit },
+      grantedAs: [...inherited, ...(declared ? [{ mode: declared.mode, limit: declared.limit }] : [])],
       lostBuckets: new Set(),
       lineage: undefined,
     };

@@ -133,7 +133,14 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
       ? `without waiting for ${names(leaving)}`
       : undefined;
   }
-  if (!key.bucketChanged && at < (key.replacedAfter ?? at) + (key.shortestOverlapHours ?? 0) * hourMs)
+  // `--replace` of an access hides its state entry, so no new entry can list the old key for an overlap.
+  const { replace, role } = run.command;
+  const isForced = typeof key.place !== "string" && key.place.slot === replace && key.place.role === role;
+  if (
+    !key.bucketChanged &&
+    !isForced &&
+    at < (key.replacedAfter ?? at) + (key.shortestOverlapHours ?? 0) * hourMs
+  )
     return "during its overlap";
   if (holders.length === 0) return undefined;
   if (run.command.failsPodLists) return "although its Pods could not be listed";

@@ -335,7 +335,7 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
       .filter((access) => continues(access, { name, aliases: [] }))
       .flatMap(({ hasClass, alsoReads, ...terms }) => {
         const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
-        const possible = (hasClass || bucket.isClaim) && isWarned ? [key.grantedAs ?? terms, terms] : [terms];
+        const possible = (hasClass || bucket.isClaim) && isWarned ? [...key.grantedAs, terms] : [terms];
         const other = bucketIn(program, alsoReads);
         const states = isFullUpdate(run)
           ? [run.stateAfter]

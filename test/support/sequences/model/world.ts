@@ -31,8 +31,8 @@ export interface Key extends AccessKey {
   lineage: string | undefined;
   /** The ServiceAccount is the one that the program declared when the role was first seen, as `<namespace>/<name>`. */
   readonly role: { readonly arn: string; readonly serviceAccount: string } | undefined;
-  /** The terms that the program declared when the key was first seen. */
-  readonly grantedAs: Terms | undefined;
+  /** The terms that the program declared when the key, or an earlier secret of its account, was first seen. */
+  readonly grantedAs: readonly Terms[];
   /** Buckets that were deleted behind the key's back. MinIO keeps its rights to a later bucket of the name. */
   readonly lostBuckets: Set<Address>;
   /** The administrator deleted its account, or the user knows that it may have been revoked. */
