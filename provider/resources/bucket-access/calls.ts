@@ -292,10 +292,17 @@ export async function recoverAccount(
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))
       return null;
+    // A failed grant advises `pulumi up`, but this grant is usually part of a removal, and the command may be a destroy.
+    // So the message quotes only the driver's failure, without that advice.
+    const failure = error instanceof FailedResourceError ? (error.cause ?? error) : error;
+    const remedy = isAlreadyExists(failure)
+      ? "Once the account is deleted in the store, repeat the command."
+      : "Then repeat the command.";
     throw new CosiError(
       "GrantUnconfirmed",
-      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${errorDetail(error)} ` +
-        "Alternatively, delete the account in the store and run pulumi state delete.",
+      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${errorDetail(failure)} ` +
+        `${remedy} Alternatively, delete the account in the store and run pulumi state delete. If the store no longer ` +
+        "exists, pulumi state delete is enough.",
       { cause: error },
     );
   }

@@ -236,9 +236,13 @@ export async function recoverBucket(
       ctx.log.warn(object, outputs.name, text);
       return null;
     }
+    // A failed create advises `pulumi up`, but this create is part of a removal, and the command may be a destroy.
+    const detail = isAlreadyExists(cause)
+      ? errorDetail(error)
+      : `${errorDetail(cause ?? error)} Then repeat the command.`;
     throw new CosiError(
       "UnconfirmedCreate",
-      `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${errorDetail(error)} ` +
+      `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${detail} ` +
         "Alternatively, check the backend and run pulumi state delete.",
       { cause: error },
     );

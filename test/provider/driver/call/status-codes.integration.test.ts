@@ -294,7 +294,8 @@ describe("a proxy that responds instead of the driver", () => {
         const kept = await small.destroy();
         assert.equal(kept.stoppedAt, resource);
         const code = rpc === "create" ? "UnconfirmedCreate" : "GrantUnconfirmed";
-        assertCode(kept.message, code, text, "pulumi state delete");
+        assertCode(kept.message, code, text, "Then repeat the command", "pulumi state delete");
+        assert.doesNotMatch(kept.message, /Run pulumi up/);
         assert.ok(small.state().has(resource), "the entry stays");
 
         proxy.at = () => undefined;
