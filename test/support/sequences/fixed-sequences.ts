@@ -311,6 +311,23 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging up-once; staging start-pods of=a kind=reloader stalls
     staging change-trigger of=a; staging up-once; staging remove slot=a
     staging up-in-outage at=1 lost-reply then=revert`,
+  "a destroy while the store of an unconfirmed grant is down": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app; staging up-once
+    staging start-pods of=a kind=annotated stalls; staging change-driver slot=a to=next copy
+    staging up-without-store store=second; staging destroy-after-loss of=second`,
+  "the adoption of a bucket with a policy that lacks its Deny statement": `minio minio
+    staging add slot=a setting=deny-delete bucket=photos; staging up
+    production add slot=a bucket=photos; production readopt slot=a setting=public; production up`,
+  "a failed update that repeats a grant which the imported state lacks": `minio minio
+    staging add slot=a app; staging add slot=b; staging up; staging wrap slot=a
+    staging readopt slot=b app other-driver; staging up-failing-step at=3 then=retry
+    staging adopt slot=c bucket=photos; staging import-state age=1`,
+  "an update after the failed destroy of a renamed AppBucket": `minio minio
+    staging add slot=a app bucket=photos delete; staging up-once; staging start-pods of=a kind=job
+    staging rename slot=a alias; staging up-replace slot=a; staging destroy`,
+  "a failed rename of a claim's access, its rejected revert, and the advised alias": `minio minio
+    staging add-claim slot=a access=ro; staging up; staging rotate slot=a
+    staging rename-access slot=a alias; staging up-in-outage at=1 then=revert`,
   "a killed create with an expiry on a store without tags": `plain plain
     staging add slot=b setting=expire-all; staging up-killed after=2`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
@@ -361,6 +378,9 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "the import of a state from before the Secret of a claim's access was replaced": ["ForeignObject"],
   "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
   "the import of an older state during a stuck rollout": ["OldKeyHeld"],
+  "a destroy while the store of an unconfirmed grant is down": ["GrantUnconfirmed"],
+  "an update after the failed destroy of a renamed AppBucket": ["NameRequired"],
+  "a failed rename of a claim's access, its rejected revert, and the advised alias": ["ForeignObject"],
   "the revert of a failed takeover of a claim's bucket": ["OtherOwner"],
   "the import of a state from before a claim was replaced, while another bucket is missing": [
     "UntrackedResource",

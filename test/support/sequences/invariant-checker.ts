@@ -96,6 +96,9 @@ export class InvariantChecker {
     for (const key of this.#keys.values()) {
       const own = `${key.accessKeyId} ${key.secretAccessKey}`;
       if (keys?.ended.some(({ login, isReissued }) => isReissued && login === own)) key.isReissued = true;
+      // After an import, the update repeats a grant that the older state lacks. The manual says that this ends the key
+      // unless Pods use it, and a sequence without a key history has no Pods.
+      if (keys === undefined && key.isForgotten && hasOtherSecret(keyLocations, key)) key.isReissued = true;
     }
     const backends = { first: this.stores.first.backend, second: this.stores.second.backend };
     const run: Run = {
@@ -373,5 +376,13 @@ function canFind(known: readonly KeyLocation[], { lineage, account }: Key): bool
   return known.some(
     ({ key, place }) =>
       place !== "Secret" && key.lineage === lineage && partsOf(key.account)[0] === partsOf(account)[0],
+  );
+}
+
+/** True if the state has the key's account with another secret. */
+function hasOtherSecret(locations: readonly KeyLocation[], { account, secretAccessKey }: Key): boolean {
+  return locations.some(
+    ({ key, place }) =>
+      place === "outputs" && key.account === account && key.secretAccessKey !== secretAccessKey,
   );
 }

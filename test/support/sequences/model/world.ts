@@ -37,7 +37,7 @@ export interface Key extends AccessKey {
   readonly lostBuckets: Set<Address>;
   /** The administrator deleted its account, or the user knows that it may have been revoked. */
   isDeleted?: boolean;
-  /** Its account got another secret, which the invariants of held keys allowed. An update must still replace it. */
+  /** Its account got another secret, which the manual allows while no Pod holds the key. An update must still replace it. */
   isReissued?: boolean;
   /** It was issued after the state that the stack has imported. */
   isForgotten?: boolean;

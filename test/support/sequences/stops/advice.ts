@@ -20,7 +20,7 @@ const storeAdvice: readonly Advice[] = [
     },
   },
   {
-    says: /Check that the driver is running and can reach its store/,
+    says: /Check that the (?:driver is running and can reach its store|store is running and reachable)/,
     // The store responds again in the next run.
     follow: ({ stop }) => stop.run.command.unreachable !== undefined,
   },

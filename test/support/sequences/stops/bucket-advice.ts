@@ -230,7 +230,7 @@ export const bucketAdvice: readonly Advice[] = [
     follow: (user) => giveUpData(user, (store, bucket) => store.deleteBucket(bucket)),
   },
   {
-    says: /The setting was not applied\. .* or set protectData to false/,
+    says: /(?:The setting was not applied\. .*|Declare the existing protection too,) or set protectData to false/,
     follow: (user) =>
       changeSubject(user, (bucket) => {
         bucket.protectData = false;

@@ -39,7 +39,16 @@ function renameWithoutAlias(program: Program, resource: Named | undefined): void
 export const nameAdvice: readonly Advice[] = [
   {
     says: /To revert the rename, add aliases: (\[.*?\]) to "([^"]+)"/,
-    follow: (user, alias, urn) => addAlias(user, urn, alias),
+    follow(user, alias, urn) {
+      // The model names a resource's Kubernetes objects after its first alias. The advice does not change those names,
+      // so the present name has to come before the advised alias.
+      user.session.edit((program) => {
+        changeNamed(program, nameInUrn(urn), ({ name, aliases }) => ({
+          aliases: aliases.length > 0 ? aliases : [name],
+        }));
+      });
+      return addAlias(user, urn, alias);
+    },
   },
   {
     says: /belongs to the resource "([^"]+)".* If you renamed it to "([^"]+)", add aliases: (\[.*?\])/,
@@ -65,7 +74,8 @@ export const nameAdvice: readonly Advice[] = [
       session.edit(({ buckets }) => {
         const [, bucketName] = /bucketName: "([^"]+)"/.exec(inputs) ?? [];
         const [, secretName] = /secretName: "([^"]+)"/.exec(inputs) ?? [];
-        const isNamed = (each: Named) => logicalName(each.name) === name;
+        // The error gives either the logical name or the URN.
+        const isNamed = (each: Named) => logicalName(each.name) === logicalName(nameInUrn(name));
         Object.assign(buckets.find(isNamed) ?? {}, bucketName && { bucket: bucketName });
         Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, secretName && { secretName });
       }),
