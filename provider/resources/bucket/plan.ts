@@ -343,7 +343,9 @@ export function diff(
     // See `replaceWithInput`.
     planReplacement(ctx, olds, news, ["replaceWith"], false);
   }
-  const isIncomplete = olds.bucketId === null || olds.parametersUnsettled === true || olds.notReady === true;
+  const isIncomplete =
+    olds.bucketId === null ||
+    [olds.parametersUnsettled, olds.notReady, olds.__policyUnrecorded].includes(true);
   const changes = isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
   // `replaceOnChanges` can turn a change into a replacement, whose preview must still protect the data.
   const mayResume = !changes || !deletesData(storedFacts(olds));

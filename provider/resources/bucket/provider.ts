@@ -22,16 +22,17 @@ import {
   updateSettingsAfter,
 } from "./settings";
 import { checked, type BucketInputs, type BucketOutputs } from "./state";
-import { bucketGuard, prepareUpdate, publish, published, warnIfMissing } from "./store-record";
+import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./store-record";
 
 export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);
 
   async function updateBucket(olds: BucketOutputs, news: BucketInputs, options: Options) {
-    const result = await store.write(olds, news, options, async () => {
-      const current = await prepareUpdate(ctx, olds, news);
-      return updateSettingsAfter(ctx, current, news, () => update(ctx, current, news));
-    });
+    const result = await store.write(olds, news, options, () =>
+      updateInStore(ctx, olds, news, (current) =>
+        updateSettingsAfter(ctx, current, news, () => update(ctx, current, news)),
+      ),
+    );
     return published(ctx, result, news);
   }
 

@@ -18,14 +18,14 @@ const retainLimitSeconds = 10;
 /**
  * Writes the policy to the bucket's ownership record.
  *
- * @returns Whether the store has the bucket, if the call has shown that.
+ * @returns Whether the store has the bucket, if the call has shown that, or `unrecorded` if the call has failed.
  * @throws if `Delete` cannot be recorded, because the store would reject the later delete.
  */
 export async function recordPolicy(
   ctx: RunContext,
   bucket: BucketOutputs,
   policy: RecordedPolicy,
-): Promise<Presence | undefined> {
+): Promise<Presence | "unrecorded" | undefined> {
   const { bucketId, driver } = bucket;
   const hasRecord = storeOf(bucket) !== undefined || isBundledS3Driver(driver);
   if (bucketId === null || !isOwned(bucket) || !hasRecord) return undefined;
@@ -43,6 +43,6 @@ export async function recordPolicy(
       "It is retained, but the store has not recorded that. Do not import an older state in which its policy is " +
       `"Delete". ${errorDetail(error)}`;
     ctx.log.warn(contractTerms(driver).object, bucket.name, withCode("PolicyNotRecorded", text));
-    return undefined;
+    return "unrecorded";
   }
 }

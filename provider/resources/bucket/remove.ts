@@ -179,7 +179,9 @@ async function isInUseAs(ctx: RunContext, outputs: BucketOutputs, bucketId: stri
 /** Records at the store that the bucket has lost its resource, or the policy of the resource that owns it now. */
 async function release(ctx: RunContext, outputs: BucketOutputs): Promise<Presence | undefined> {
   const policy = ctx.buckets.ownerPolicy(ownedBucket(outputs, outputs.bucketId)) ?? "Released";
-  return policy === outputs.deletionPolicy ? undefined : recordPolicy(ctx, outputs, policy);
+  if (policy === outputs.deletionPolicy && outputs.__policyUnrecorded !== true) return undefined;
+  const outcome = await recordPolicy(ctx, outputs, policy);
+  return outcome === "unrecorded" ? undefined : outcome;
 }
 
 async function deleteInBackend(

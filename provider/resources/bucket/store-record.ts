@@ -4,6 +4,7 @@ import { emptiesOnDelete } from "../../contracts/extension/declared";
 import { isSameLocation } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasAccount } from "../../lifecycle/bucket-account";
+import { withProperties } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import type { StoreRecord } from "../../run/store-records";
 import { CosiError } from "../../util/errors";
@@ -19,18 +20,30 @@ export function bucketGuard(ctx: RunContext) {
   return new StoreGuard(ctx, expectation);
 }
 
-/** The first steps of an update, in the guard's scope. @returns The state from which the update continues. */
-export async function prepareUpdate(
+/**
+ * Runs an update in the guard's scope: checks that the bucket exists, records its policy, and then calls `apply`.
+ *
+ * @param apply Receives the state from which the update continues.
+ */
+export async function updateInStore(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-): Promise<BucketOutputs> {
+  apply: (current: BucketOutputs) => Promise<{ outs?: BucketOutputs }>,
+): Promise<{ outs?: BucketOutputs }> {
   if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
-  const current = afterMove(olds, news);
+  const { __policyUnrecorded: wasUnrecorded = false, ...current } = afterMove(olds, news);
   const { driver, deletionPolicy = "Retain" } = news;
-  // It comes first, because a later step can fail and still store the new policy in the state.
-  if (deletionPolicy !== olds.deletionPolicy) await recordPolicy(ctx, { ...olds, driver }, deletionPolicy);
-  return current;
+  // The policy comes first, because a later step can fail and still store the new policy in the state.
+  const isDue = wasUnrecorded || deletionPolicy !== olds.deletionPolicy;
+  const outcome = isDue ? await recordPolicy(ctx, { ...olds, driver }, deletionPolicy) : undefined;
+  if (outcome !== "unrecorded") return apply(current);
+  // The store still says `Delete`, so an older state could delete the data. The mark makes the next update try again.
+  const mark = { __policyUnrecorded: true };
+  const { outs } = await apply(current).catch((error: unknown) => {
+    throw withProperties(error, (properties) => ({ ...properties, ...mark }));
+  });
+  return outs === undefined ? {} : { outs: { ...outs, ...mark } };
 }
 
 /** Call in the guard's scope. */

@@ -13,7 +13,7 @@ import { check, diff } from "../bucket/plan";
 import { remove } from "../bucket/remove";
 import { requireRestorable } from "../bucket/restored-bucket";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
-import { bucketGuard, prepareUpdate, publish, published, warnIfMissing } from "../bucket/store-record";
+import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "../bucket/store-record";
 import { requireSecretTarget } from "../secret-target";
 import { checkDatabaseName, rejectRenamedDatabase } from "./database-name";
 import { applySettingsAfter, checkSettings, refreshSettings } from "./settings";
@@ -47,17 +47,18 @@ export function createProvider(ctx: RunContext) {
     },
 
     async update(_id, olds, news, history) {
-      const result = await store.write(olds, news, history.options, async () => {
-        const current = await prepareUpdate(ctx, olds, news);
-        // Changed parameters must not repeat the create call, which would recreate a dropped database.
-        const updateDatabase = () => update(ctx, { ...current, parameters: news.parameters ?? {} }, news);
-        return applySettingsAfter(
-          ctx,
-          olds.bucketId === null ? undefined : current,
-          checked(ctx, news),
-          updateDatabase,
-        );
-      });
+      const result = await store.write(olds, news, history.options, () =>
+        updateInStore(ctx, olds, news, (current) => {
+          // Changed parameters must not repeat the create call, which would recreate a dropped database.
+          const updateDatabase = () => update(ctx, { ...current, parameters: news.parameters ?? {} }, news);
+          return applySettingsAfter(
+            ctx,
+            olds.bucketId === null ? undefined : current,
+            checked(ctx, news),
+            updateDatabase,
+          );
+        }),
+      );
       return published(ctx, result, news);
     },
 

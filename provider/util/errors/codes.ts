@@ -65,7 +65,7 @@ interface DriverCodes {
   OtherOwner: never;
   /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. Delete it in the store. If the stack still has its Driver, you can instead apply the resource again with `Delete` and `protectData: false`, then remove it. */
   RetainedAtStore: never;
-  /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. */
+  /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;

@@ -6,6 +6,13 @@ export const fixedSequences: Readonly<Record<string, string>> = {
     staging set slot=a setting=expire-all; staging up refresh; staging remove slot=a; staging up`,
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
+  "an import against the warning that the store has not recorded Retain": `minio minio
+    staging add slot=a bucket=logs delete=emptying; staging add slot=b delete=emptying parameter=unversioned; staging up
+    staging toggle-policy slot=b; staging wrap slot=a; staging up-in-outage at=3 then=edit
+    staging remove slot=b; staging import-state age=1`,
+  "an import after the update that follows an unrecorded Retain": `minio minio
+    staging add slot=a delete=emptying; staging up; staging toggle-policy slot=a; staging up-in-outage at=1 then=edit
+    staging up refresh; staging remove slot=a; staging import-state age=2`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
     staging add slot=a delete=emptying unprotected; staging add slot=b delete=emptying
     staging replace-with slot=b of=a; staging up

@@ -359,15 +359,19 @@ function roleIn(outputs: object): Pick<Values, "roleId" | "roleArn"> {
   };
 }
 
-/** A partial update may have applied `Delete`, but only a complete one has certainly applied `Retain`. */
+/**
+ * A partial update may have applied `Delete`, but only a complete one has certainly applied `Retain`. If that update
+ * warns that the store has not recorded it, the bucket is protected from the next update without the warning on.
+ */
 function recordPolicies(run: Run): void {
   const { stack, command, stateAfter } = run;
   if (command.command !== "up") return;
   for (const bucket of stack.program.buckets.filter(owns)) {
     const address = addressOf(stack.program, bucket, stateAfter);
     if (address === undefined) continue;
+    const isUnrecorded = run.result.output.includes(`${partsOf(address)[1]}: [PolicyNotRecorded]`);
     if (bucket.policy === "Delete") stack.retained.delete(address);
-    else if (isFullUpdate(run)) stack.retained.add(address);
+    else if (isFullUpdate(run) && !isUnrecorded) stack.retained.add(address);
   }
 }
 
