@@ -10,7 +10,7 @@ import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretTarget } from "../secret-target";
 import { create, read, update } from "./lifecycle";
 import { check, diff } from "./plan";
-import { remove } from "./remove";
+import { remove, withAdviceToKeep } from "./remove";
 import { requireRestorable } from "./restored-bucket";
 import { keepSettings, restoreKeptSettings } from "./restored-settings";
 import { maskSettings } from "./secret-settings";
@@ -79,7 +79,11 @@ export function createProvider(ctx: RunContext) {
 
     async delete(_id, olds, step) {
       await restoreKeptSettings(ctx, olds);
-      await store.delete(olds, () => remove(ctx, olds, step));
+      await store
+        .delete(olds, () => remove(ctx, olds, step))
+        .catch((error: unknown) => {
+          throw withAdviceToKeep(error, step);
+        });
     },
   });
   return hosted(ctx, withTypeValidation("Bucket", operations));

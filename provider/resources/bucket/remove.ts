@@ -1,6 +1,7 @@
+import { status } from "@grpc/grpc-js";
 import type { Presence } from "../../contracts/metadata";
 import { contractTerms, propertyName } from "../../contracts/registry";
-import { outcomeIsUnknown } from "../../driver/call/outcome";
+import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
@@ -11,7 +12,7 @@ import { gatherFacts } from "../../deletion/facts";
 import { declaredUrn } from "../../run/resource-records";
 import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
 import { errorText } from "../../util/error-text";
-import { CosiError } from "../../util/errors";
+import { CosiError, errorDetail } from "../../util/errors";
 import { identifyBucket } from "../../run/resource-id";
 import type { DeleteStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
@@ -87,6 +88,18 @@ export async function remove(
     retentionReason(decision.reason, policyInput(outputs)),
     presence,
   );
+}
+
+/**
+ * Adds the way to keep the data to the error of a delete that the driver has refused. The driver only knows how to
+ * finish the delete, but a replacement can be unintended: a revert, for example, triggers `replaceWith` again.
+ */
+export function withAdviceToKeep(error: unknown, { removal }: Pick<DeleteStep, "removal">): unknown {
+  if (removal !== "deleteFirst" || !hasCode(error, status.FAILED_PRECONDITION)) return error;
+  const advice =
+    "This delete is part of a replacement. To keep the data instead, run pulumi up without what causes the " +
+    "replacement: a changed input, --replace, or the option replaceWith or replacementTrigger.";
+  return new CosiError(error.errorCode, `${errorDetail(error)} ${advice}`, { cause: error });
 }
 
 /** A bucket that the store has lost has no data to return to. Without a response from the store, the last refresh decides. */

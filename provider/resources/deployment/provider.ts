@@ -10,7 +10,7 @@ import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
 import { create, read, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/plan";
-import { remove } from "../bucket/remove";
+import { remove, withAdviceToKeep } from "../bucket/remove";
 import { requireRestorable } from "../bucket/restored-bucket";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "../bucket/store-record";
@@ -71,7 +71,12 @@ export function createProvider(ctx: RunContext) {
           : result;
       }),
 
-    delete: (_id, olds, step) => store.delete(olds, () => remove(ctx, olds, step)),
+    delete: (_id, olds, step) =>
+      store
+        .delete(olds, () => remove(ctx, olds, step))
+        .catch((error: unknown) => {
+          throw withAdviceToKeep(error, step);
+        }),
   });
   return hosted(ctx, withTypeValidation("Deployment", renamed(operations, deploymentProperties)));
 }

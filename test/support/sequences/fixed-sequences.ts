@@ -13,6 +13,18 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "an import after the update that follows an unrecorded Retain": `minio minio
     staging add slot=a delete=emptying; staging up; staging toggle-policy slot=a; staging up-in-outage at=1 then=edit
     staging up refresh; staging remove slot=a; staging import-state age=2`,
+  "the revert of a return to an unprotected bucket whose store was declared gone": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app delete=emptying; staging up-once
+    staging change-driver slot=a to=next; staging up-without-store store=first
+    staging change-driver slot=a to=first; staging up-without-pod-lists then=revert`,
+  "a revert in which replaceWith meets a bucket that is not empty": `minio minio
+    staging add slot=a; staging add slot=b unprotected delete; staging replace-with slot=b of=a; staging up
+    staging change-parameter slot=a parameter=expire-tagged; staging up`,
+  "a revert in which replaceWith discards an unprotected bucket": `minio minio
+    staging add slot=a; staging add slot=b unprotected delete=emptying; staging replace-with slot=b of=a; staging up
+    staging change-parameter slot=a parameter=unversioned; staging up-in-outage at=2 then=revert`,
+  "--replace of a claim whose bucket is not empty": `plain plain
+    staging add-claim slot=a; staging toggle-policy slot=a; staging up; staging up-replace slot=a`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
     staging add slot=a delete=emptying unprotected; staging add slot=b delete=emptying
     staging replace-with slot=b of=a; staging up
@@ -399,5 +411,6 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a failed second rename of an AppBucketAccess, and its revert": ["DataProtected"],
   "the failed removal of a renamed AppBucket, and its revert": ["NameRequired"],
   "an alias that is added only after the failed move to a parent": ["DataProtected"],
+  "a revert in which replaceWith meets a bucket that is not empty": ["DriverCallFailed"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
 };

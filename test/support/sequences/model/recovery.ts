@@ -1,5 +1,6 @@
 import { decodeState } from "../../../../provider/pulumi/state-properties";
-import { continues, declaredSettings } from "./program";
+import { continues, declaredSettings, type BucketSpec } from "./program";
+import { isForced } from "./replacements";
 import { hazardsOf } from "./settings";
 import {
   declarationsFor,
@@ -20,7 +21,8 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     // The failed update itself may have deleted what its program asked to delete. Only a Secret or a key can return.
     for (const address of reverts.before.buckets.keys()) {
       const survived = !reverts.failed.some((failed) => wasLost(address, failed));
-      if (survived && wasLost(address, run)) yield `${address} lost its objects`;
+      if (survived && wasLost(address, run) && !isDiscardedByRevert(run, address))
+        yield `${address} lost its objects`;
     }
     const isComplete = result.status === "succeeded";
     for (const path of reverts.before.secrets.keys()) {
@@ -85,6 +87,21 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     }
   },
 };
+
+/**
+ * The two cases in which docs/deletion.md lets a revert delete data, both only under `Delete` with `protectData: false`:
+ * the failed update has declared an existing bucket again, or the revert replaces the resource that `replaceWith` names.
+ */
+function isDiscardedByRevert(run: Run, address: Address): boolean {
+  const { stack, reverts } = run;
+  const isDisposable = ({ policy, protectData }: BucketSpec) => policy === "Delete" && !protectData;
+  const wanted = declarationsFor(address, stack.inForce.slice(0, 1), reverts?.state ?? []);
+  if (wanted.length === 0)
+    return declarationsFor(address, stack.inForce.slice(1), stack.state).some(isDisposable);
+  return declarationsFor(address, [stack.program], stack.state).some(
+    (bucket) => isDisposable(bucket) && bucket.replaceWith !== undefined && isForced(run, bucket),
+  );
+}
 
 /**
  * A known limit: the failed update removed a claim, so no state has its generated name. That update

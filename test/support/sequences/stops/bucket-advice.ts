@@ -69,7 +69,10 @@ async function giveUpData(
   const emptied = ownBucketsIn(user);
   for (const [store, bucket] of emptied.map(partsOf))
     await remove(user.session.checker.stores[store], bucket);
-  user.options = { emptied };
+  // To delete again, the user repeats the same command. It has `--replace` if that has not yet created the successor.
+  const { command, stateAfter } = user.stop.run;
+  const isReplaced = stateAfter.some(({ urn, isComplete }) => urn.includes(":Bucket::") && !isComplete);
+  user.options = { emptied, ...(!isReplaced && { replace: command.replace, role: command.role }) };
   return emptied.length > 0;
 }
 
@@ -205,6 +208,19 @@ export const bucketAdvice: readonly Advice[] = [
       changeSubject(user, (bucket, program) => {
         if (!bucket.adopts) bucket.bucket = newName(program);
       }),
+  },
+  {
+    says: /To keep the data instead, run pulumi up without .* the option replaceWith/,
+    // Only a user who reverts wants to keep the data. The revert goes on, so its invariants still apply.
+    follow(user) {
+      const [subject] = subjectsOf(user);
+      return (
+        user.stop.run.reverts !== undefined &&
+        user.session.edit(({ buckets }) => {
+          for (const bucket of buckets) if (bucket.slot === subject?.slot) bucket.replaceWith = undefined;
+        })
+      );
+    },
   },
   {
     says: /it is not empty.*; remove them|remove the object or its protection, then delete again/,
