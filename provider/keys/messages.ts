@@ -40,7 +40,7 @@ export function warnOfGap(ctx: RunContext, name: string): void {
   ctx.log.warn("access", name, withCode("AccessInterrupted", text));
 }
 
-/** Names the workloads of the holders. Empty if there are none. */
+/** Names the workloads whose Pods hold the old key. Empty if there are none, or if the Pods could not be listed. */
 export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): string {
   if (typeof holders !== "object") return "";
   const pods = group ? holders[group] : [...holders.leaving, ...holders.upcoming, ...holders.staying];

@@ -301,8 +301,13 @@ export class AccessRecords {
     const recorded = [
       ...`${annotation},${removed?.__formerSecrets ?? ""}`.matchAll(/([^,/]+)\/([^,/]+)/g),
     ].map(([, namespace = "", name = ""]) => ({ kubernetes: removed?.kubernetes, namespace, name }));
-    const paths = [...except, restored].map((one) => one && pathOf(one));
-    const all = new Map([...(account.notes?.secrets ?? []), ...recorded].map((one) => [pathOf(one), one]));
+    // The delete that restored a Secret has checked the Pods since the Secret's last adoption. It knows nothing of an
+    // earlier adoption, so a recorded Secret counts even if it is the restored one.
+    const noted = (account.notes?.secrets ?? []).filter(
+      (one) => pathOf(one) !== (restored && pathOf(restored)),
+    );
+    const paths = except.map(pathOf);
+    const all = new Map([...noted, ...recorded].map((one) => [pathOf(one), one]));
     return [...all.values()].filter((one) => !paths.includes(pathOf(one)));
   }
 

@@ -48,8 +48,9 @@ export interface AccessInputs
   policyActions?: PolicyActions | null;
   serviceAccount?: { namespace: string; name: string } | null;
   /**
-   * The names of the parameters that a component has derived from its own inputs, such as `prefix`. The driver must
-   * confirm that it enforces them. `diff` ignores this list.
+   * The names of the parameters that a component has derived from its own inputs, such as `prefix`. A driver that
+   * ignored one would issue a key with too many rights, so the grant fails unless the driver confirms that it enforces them.
+   * `diff` ignores this list.
    */
   typedParameters?: string[];
   /** The program marked a parameter as secret. */
@@ -57,11 +58,11 @@ export interface AccessInputs
   protocol?: CredentialProtocol;
   bucketAccessClassName?: string;
   defaultEndpoint?: string;
-  /** The program marked it as secret. */
+  /** The program passed the endpoint as a Pulumi secret, so outputs that contain it stay secret. */
   secretEndpoint?: boolean;
   storeBucketName?: string;
   defaultRegion?: string;
-  /** The program marked it as secret. */
+  /** The program passed the region as a Pulumi secret, so outputs that contain it stay secret. */
   secretRegion?: boolean;
   revokeNotFound?: RevokeNotFound;
   /** `check` adds the generation and the first name. */

@@ -91,11 +91,9 @@ export async function update(
   const outs = await activateAccount(ctx, inputs, () => reconcile(ctx, olds, inputs));
   // A repair ends the old key at once. A renewed token is different, because the old token works until it expires.
   const [before, after] = [olds, plain(outs) as AccessOutputs].map(({ granted }) => loginOf(granted));
-  if (!sameValue(before, after) && !needsRenewal(olds, inputs))
-    await (adopted(inputs) === undefined ? reportReplacedKey : reportReplacedAdoptedKey)(
-      ctx,
-      accountOf(ctx, olds),
-    );
+  if (sameValue(before, after) || needsRenewal(olds, inputs)) return { outs };
+  if (adopted(inputs) === undefined) await reportReplacedKey(ctx, accountOf(ctx, olds));
+  else await reportReplacedAdoptedKey(ctx, accountOf(ctx, olds));
   return { outs };
 }
 

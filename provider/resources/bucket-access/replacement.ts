@@ -137,7 +137,9 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
       (isOwn && entry === undefined) || (plan?.order !== "deleteFirst" && (await mayBeInState(ctx, inputs)));
     return mayExist ? periodOfHiddenKey(secret) : undefined;
   };
-  // `--replace` also hides a change of `secretName`. Passing the account makes the check search for the Secret with its key.
+  // If the exported state has this account, the user has passed `--replace`, and the provider has not seen the old inputs.
+  // The same update may have changed `secretName`, so the running Pods may use a Secret with another name. Given the
+  // account, `permitReissue` searches the namespace for the Secret that this component wrote.
   const mayBeForced =
     account.record.secret !== undefined && !isNewBucket && (await mayBeInState(ctx, inputs));
   await permitReissue(ctx, account, findPeriod, mayBeForced ? account : undefined);

@@ -50,7 +50,8 @@ interface ProtocolOutputs {
 /** A waiting key in direct mode: a replaced key that stays valid for an overlap, or because Pods still use it. */
 export interface WaitingAccount extends WaitingKey {
   /**
-   * The values that it was granted with. Its revoke must send these, and the current account may have others. Secret.
+   * The values with which this key was granted. Its revoke must send the same values, and those of the current account may
+   * differ. They are stored as a Pulumi secret.
    */
   readonly terms: Required<Pick<AccessOutputs, "parameters" | "policyActions" | "serviceAccount" | "issued">>;
   /** This and the following field are absent in the state of release 0.4.0. */

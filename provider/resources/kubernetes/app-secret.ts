@@ -288,8 +288,9 @@ function formerSecretsOf(
   // A saved plan can be applied only if the update computes the value that its preview showed, or the value was unknown.
   const unknown = [next.namespace, next.name].find(isUnknown);
   if (unknown !== undefined) return { __formerSecrets: unknown };
-  const paths = new Set([...(stored.__formerSecrets?.split(",") ?? []), pathOf(stored)]);
-  paths.delete(pathOf(next));
+  // A Secret to which the component returns stays in the list, because Pods from its first use may hold the key too.
+  const paths = new Set(stored.__formerSecrets?.split(","));
+  if (pathOf(stored) !== pathOf(next)) paths.add(pathOf(stored));
   return paths.size === 0 ? {} : { __formerSecrets: [...paths].join() };
 }
 

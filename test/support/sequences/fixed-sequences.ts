@@ -238,6 +238,10 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a destroy under Pods from the first of two adoptions of their Secret": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging start-pods of=a kind=plain stalls; staging restart-pods; staging toggle-adopted-secret slot=a
+    staging up-failing-step at=2 then=retry; staging toggle-adopted-secret slot=a; staging up; staging destroy`,
   "--replace of an access whose rights change too, with an overlap": `minio minio
     staging add slot=a app; staging set-rotation of=a overlap=48; staging up-once
     staging change-limit slot=a limit=backup; staging up-replace slot=a role=main`,
