@@ -4,6 +4,7 @@ import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
+import { DriverError } from "../../driver/call/driver-error";
 import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
@@ -292,20 +293,30 @@ export async function recoverAccount(
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))
       return null;
-    // A failed grant advises `pulumi up`, but this grant is usually part of a removal, and the command may be a destroy.
-    // So the message quotes only the driver's failure, without that advice.
-    const failure = error instanceof FailedResourceError ? (error.cause ?? error) : error;
-    const remedy = isAlreadyExists(failure)
-      ? "Once the account is deleted in the store, repeat the command."
-      : "Then repeat the command.";
     throw new CosiError(
       "GrantUnconfirmed",
-      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${errorDetail(failure)} ` +
-        `${remedy} Alternatively, delete the account in the store and run pulumi state delete. If the store no longer ` +
-        "exists, pulumi state delete is enough.",
+      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${describeFailedRecovery(outputs, error)} ` +
+        "Alternatively, delete the account in the store and run pulumi state delete. If the store no longer exists, " +
+        "pulumi state delete is enough.",
       { cause: error },
     );
   }
+}
+
+/**
+ * Says why a repeated grant failed, and what to do. The usual advice of a grant is to correct the program and run
+ * `pulumi up`. That does not help here, because the request comes from the state, and the command may be a destroy.
+ */
+function describeFailedRecovery({ driver }: CheckedInputs, error: unknown): string {
+  const failure = error instanceof FailedResourceError ? (error.cause ?? error) : error;
+  if (isAlreadyExists(failure))
+    return `${errorDetail(failure)} Once the account is deleted in the store, repeat the command.`;
+  if (!hasCode(failure, status.NOT_FOUND)) return `${errorDetail(failure)} Then repeat the command.`;
+  const { object } = contractTerms(driver);
+  const hint =
+    `The driver returns the account only while the ${object} exists. If the ${object} was adopted, create an empty one ` +
+    `of that name in the store. If this stack created it, \`pulumi up --replace <URN of the ${object}>\` creates an empty one.`;
+  return `${errorDetail(new DriverError({ ...failure.details, hint }))} Then repeat the command.`;
 }
 
 export interface RevocableAccount extends IssuedCredentials {

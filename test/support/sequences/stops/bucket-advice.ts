@@ -96,6 +96,16 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
+    says: /If the bucket was adopted, create an empty one of that name in the store/,
+    follow(user) {
+      const name = bucketNameIn(user.stop.error);
+      const adoption = earlierDeclarations(user, name).find(({ bucket }) => bucket.adopts);
+      if (adoption === undefined) return false;
+      const store = adoption.bucket.usesNextDriver ? "second" : adoption.program.store;
+      return user.session.createBucket(`${store}/${name}`, {});
+    },
+  },
+  {
     says: /`pulumi up --replace <URN of the bucket>`/,
     follow(user) {
       const { program } = user.session;
