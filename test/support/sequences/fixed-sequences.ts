@@ -338,6 +338,14 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging declare-drivers; staging add slot=a unprotected app; staging up-once
     staging start-pods of=a kind=annotated stalls; staging change-driver slot=a to=next copy
     staging up-without-store store=second; staging destroy-after-loss of=second`,
+  "an unconfirmed grant for an adopted bucket that its store lacks": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app; staging up-once
+    staging change-driver slot=a to=first copy; staging change-driver slot=a to=next
+    staging up-without-store store=second; staging destroy`,
+  "the revert of a move to a store that is down, for a bucket that has kept a removed name": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app delete; staging set-rotation of=a wait=0
+    staging up-once; staging start-pods of=a kind=annotated; staging change-bucket slot=a bucket=logs; staging up
+    staging change-driver slot=a to=next copy; staging up-without-store store=second`,
   "the adoption of a bucket with a policy that lacks its Deny statement": `minio minio
     staging add slot=a setting=deny-delete bucket=photos; staging up
     production add slot=a bucket=photos; production readopt slot=a setting=public; production up`,
@@ -402,6 +410,7 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
   "the import of an older state during a stuck rollout": ["OldKeyHeld"],
   "a destroy while the store of an unconfirmed grant is down": ["GrantUnconfirmed"],
+  "an unconfirmed grant for an adopted bucket that its store lacks": ["GrantUnconfirmed"],
   "an update after the failed destroy of a renamed AppBucket": ["NameRequired"],
   "a failed rename of a claim's access, its rejected revert, and the advised alias": ["ForeignObject"],
   "the revert of a failed takeover of a claim's bucket": ["OtherOwner"],

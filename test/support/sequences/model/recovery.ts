@@ -41,7 +41,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
           continue;
         // A known limit: removing an explicit name keeps it, so the user is told how to return to a generated one.
         if (result.output.includes(`ame: "${partsOf(address)[1]}".`)) continue;
-        if (mustBeAdopted(run, address)) continue;
+        if (mustBeAdopted(run, address) || losesKeptName(run, address)) continue;
         if (now === undefined || after.rights.get(now.key)?.[address] === undefined)
           yield `the ${place} of ${access} no longer has a key for ${address}`;
       }
@@ -120,6 +120,20 @@ function mustBeAdopted(run: Run, address: Address): boolean {
         bucket.isClaim === true &&
         stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
     )
+  );
+}
+
+/**
+ * A known limit: the failed update replaced a bucket whose explicit name the program had removed earlier, so neither the
+ * program nor the state leads back to it. The revert must print the input that does.
+ */
+function losesKeptName({ stack, reverts, result }: Run, address: Address): boolean {
+  const [, name] = partsOf(address);
+  const { state = [] } = reverts ?? {};
+  return (
+    result.output.includes(`To use it again, set existingBucketId: "${name}"`) &&
+    state.some(({ outputs }) => outputs["name"] === name && decodeState(outputs)["nameComputed"] === false) &&
+    declarationsFor(address, stack.inForce.slice(0, 1), state).some(({ bucket }) => bucket === undefined)
   );
 }
 
