@@ -2,8 +2,10 @@ import { contractTerms } from "../../contracts/registry";
 import type { DriverError } from "../../driver/call/driver-error";
 import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
+import { identifyBucket } from "../../run/resource-id";
 import { CosiError } from "../../util/errors";
-import type { BucketOutputs } from "./state";
+import { belowStack, childUrn, dynamicPrefix } from "../../util/type-token";
+import type { BucketInputs, BucketOutputs } from "./state";
 
 /** The error for a bucket or database that the store no longer has. */
 export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
@@ -43,7 +45,19 @@ export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?
   );
 }
 
-/** Providers are not told their URN. Returns `undefined` unless exactly one resource has the bucket's name. */
-export async function findUrn(ctx: RunContext, { name }: BucketOutputs): Promise<string | undefined> {
-  return (await ctx.state.readUnconfirmed())?.urnOfBucket(name);
+/**
+ * The value with which `--replace` selects the bucket. Providers are not told their URN, so it comes from the state.
+ *
+ * @returns `undefined` unless exactly one resource has the bucket's name.
+ */
+export async function findUrn(ctx: RunContext, bucket: BucketOutputs): Promise<string | undefined> {
+  const stored = (await ctx.state.readUnconfirmed())?.urnOfBucket(bucket.name);
+  const { inputs, isDynamic } = ctx.steps.of<BucketInputs>(identifyBucket(bucket));
+  if (stored === undefined || inputs === undefined || isDynamic !== true) return stored;
+  const { parent = "", logicalName } = inputs;
+  const kind = contractTerms(bucket.driver).object === "bucket" ? "Bucket" : "Deployment";
+  const declared = childUrn(parent, `${dynamicPrefix}cosi:${kind}`, logicalName);
+  // The program renames the resource with an alias, and the state keeps the old URN while the update fails. Pulumi then
+  // ignores the old URN and rejects the new one, because the state lacks it. It accepts a pattern for the new one.
+  return declared === belowStack(stored) ? stored : `**::${declared}`;
 }

@@ -83,7 +83,16 @@ export function adoptionSteps(bucket: CheckedInputs, field: SettingField): strin
   // An adoption removes neither a setting nor a Deny statement.
   if (retain === "" && field !== "policy" && declaredFields(settings).includes(field))
     return `${adopt}, and run pulumi up.`;
-  return `Run pulumi up after each of these steps: (1) Undo only the change to ${field}${retain}. (2) ${adopt}. (3) Change ${field} again.`;
+  return `Run pulumi up after each of these steps: (1) ${undoStep(field)}${retain}. (2) ${adopt}. (3) Change ${field} again.`;
+}
+
+/**
+ * An update enables versioning before the driver rejects object lock, and suspending versioning is rejected too. So the
+ * program must keep versioning on, and must not do that by declaring the irreversible lock again.
+ */
+function undoStep(field: SettingField): string {
+  if (field === "versioning") return "Set versioning to true";
+  return `Undo only the change to ${field}${field === "objectLock" ? ", set versioning to true" : ""}`;
 }
 
 export function lateRetainMessage(name: string, { driver }: Pick<StoredBucket, "driver">): string {
