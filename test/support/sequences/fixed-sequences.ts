@@ -6,25 +6,6 @@ export const fixedSequences: Readonly<Record<string, string>> = {
     staging set slot=a setting=expire-all; staging up refresh; staging remove slot=a; staging up`,
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
-  "an import against the warning that the store has not recorded Retain": `minio minio
-    staging add slot=a bucket=logs delete=emptying; staging add slot=b delete=emptying parameter=unversioned; staging up
-    staging toggle-policy slot=b; staging wrap slot=a; staging up-in-outage at=3 then=edit
-    staging remove slot=b; staging import-state age=1`,
-  "an import after the update that follows an unrecorded Retain": `minio minio
-    staging add slot=a delete=emptying; staging up; staging toggle-policy slot=a; staging up-in-outage at=1 then=edit
-    staging up refresh; staging remove slot=a; staging import-state age=2`,
-  "the revert of a return to an unprotected bucket whose store was declared gone": `minio minio
-    staging declare-drivers; staging add slot=a unprotected app delete=emptying; staging up-once
-    staging change-driver slot=a to=next; staging up-without-store store=first
-    staging change-driver slot=a to=first; staging up-without-pod-lists then=revert`,
-  "a revert in which replaceWith meets a bucket that is not empty": `minio minio
-    staging add slot=a; staging add slot=b unprotected delete; staging replace-with slot=b of=a; staging up
-    staging change-parameter slot=a parameter=expire-tagged; staging up`,
-  "a revert in which replaceWith discards an unprotected bucket": `minio minio
-    staging add slot=a; staging add slot=b unprotected delete=emptying; staging replace-with slot=b of=a; staging up
-    staging change-parameter slot=a parameter=unversioned; staging up-in-outage at=2 then=revert`,
-  "--replace of a claim whose bucket is not empty": `plain plain
-    staging add-claim slot=a; staging toggle-policy slot=a; staging up; staging up-replace slot=a`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
     staging add slot=a delete=emptying unprotected; staging add slot=b delete=emptying
     staging replace-with slot=b of=a; staging up
@@ -363,6 +344,42 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=b setting=expire-all; staging up-killed after=2`,
   "a destroy that runs a program whose change to a role was never applied": `minio minio
     staging add slot=a app; staging up; staging use-role slot=a name=jobs; staging destroy run-program`,
+  "an import against the warning that the store has not recorded Retain": `minio minio
+    staging add slot=a bucket=logs delete=emptying; staging add slot=b delete=emptying parameter=unversioned; staging up
+    staging toggle-policy slot=b; staging wrap slot=a; staging up-in-outage at=3 then=edit
+    staging remove slot=b; staging import-state age=1`,
+  "an import after the update that follows an unrecorded Retain": `minio minio
+    staging add slot=a delete=emptying; staging up; staging toggle-policy slot=a; staging up-in-outage at=1 then=edit
+    staging up refresh; staging remove slot=a; staging import-state age=2`,
+  "the revert of a return to an unprotected bucket whose store was declared gone": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app delete=emptying; staging up-once
+    staging change-driver slot=a to=next; staging up-without-store store=first
+    staging change-driver slot=a to=first; staging up-without-pod-lists then=revert`,
+  "a revert in which replaceWith meets a bucket that is not empty": `minio minio
+    staging add slot=a; staging add slot=b unprotected delete; staging replace-with slot=b of=a; staging up
+    staging change-parameter slot=a parameter=expire-tagged; staging up`,
+  "a revert in which replaceWith discards an unprotected bucket": `minio minio
+    staging add slot=a; staging add slot=b unprotected delete=emptying; staging replace-with slot=b of=a; staging up
+    staging change-parameter slot=a parameter=unversioned; staging up-in-outage at=2 then=revert`,
+  "--replace of a claim whose bucket is not empty": `plain plain
+    staging add-claim slot=a; staging toggle-policy slot=a; staging up; staging up-replace slot=a`,
+  "--replace of a renamed bucket that is not empty": `minio minio
+    staging add slot=a delete; staging up; staging rename slot=a alias; staging up; staging up-replace slot=a`,
+  "the revert of a return to a bucket that was removed while its store was gone": `minio minio
+    staging declare-drivers; staging add slot=a app delete=emptying; staging up-once
+    staging remove slot=a; staging up-without-store store=first
+    staging add slot=a app delete=emptying; staging up-failing-step at=2 then=revert`,
+  "a rejected object lock on a store without tags, and its revert": `plain plain
+    staging add slot=a; staging up; staging toggle-policy slot=a; staging lock slot=a setting=lock-for-a-day
+    staging up-failing-step at=1 then=retry`,
+  "a new parent for a claim whose bucket is missing": `minio minio
+    staging add-claim slot=a; staging up; staging admin-delete slot=a; staging up refresh; staging wrap slot=a; staging up`,
+  "a second resource for a bucket that is missing": `minio minio
+    staging add slot=a app; staging up; staging admin-delete slot=a
+    staging share slot=c setting=expire-tmp app of=a; staging up`,
+  "a rename with an alias of a bucket that is missing": `minio minio
+    staging add slot=a; staging up; staging rename slot=a alias; staging up-failing-rollout
+    staging admin-delete slot=a; staging import-state age=1`,
   "the removal of a bucket whose imported state still has emptyOnDelete": `minio minio
     staging add slot=a delete=emptying; staging up; staging unset slot=a; staging up-failing-rollout
     staging remove slot=a; staging import-state age=1`,
@@ -424,6 +441,6 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a failed second rename of an AppBucketAccess, and its revert": ["DataProtected"],
   "the failed removal of a renamed AppBucket, and its revert": ["NameRequired"],
   "an alias that is added only after the failed move to a parent": ["DataProtected"],
-  "a revert in which replaceWith meets a bucket that is not empty": ["DriverCallFailed"],
+  "--replace of a renamed bucket that is not empty": ["DriverCallFailed"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
 };

@@ -7,7 +7,7 @@ import { workloadName } from "./model/declarations";
 import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
-import { invariants } from "./model/invariants";
+import { invariants, recordOverdue } from "./model/invariants";
 import { isLeftToUser, lineageInvariants } from "./model/lineage";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
@@ -138,6 +138,7 @@ export class InvariantChecker {
   /** Updates what the model knows, after a run that has violated nothing. */
   #learn(run: Run): void {
     const { stack, command, result, after, keyLocations } = run;
+    recordOverdue(run);
     this.#recordChanges(stack.name, run);
     recordHazards(run);
     for (const key of this.#keys.values()) {
@@ -332,7 +333,8 @@ export class InvariantChecker {
       if (!existed(address) || !(after.accounts.has(address) || after.buckets.has(address)))
         this.creators.delete(address);
     }
-    for (const { accepted, retained } of this.stacks) {
+    for (const { accepted, retained, overdue } of this.stacks) {
+      for (const address of overdue) if (!existed(address)) overdue.delete(address);
       for (const address of retained) if (!existed(address)) retained.delete(address);
       for (const address of accepted) if (!existed(address)) accepted.delete(address);
     }

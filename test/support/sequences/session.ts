@@ -73,6 +73,7 @@ export class Session {
       drifted: new Set<Address>(),
       accepted: new Set<Address>(),
       retained: new Set<Address>(),
+      overdue: new Set<Address>(),
     };
     this.model = { name, program, inForce: [], state: [], hasImported: false, ...memory, hazards: new Map() };
     checker.stacks.push(this.model);

@@ -271,6 +271,7 @@ function asksForDeletion(run: Run, address: Address): boolean {
   const isEmptied = command.emptied?.includes(address) === true;
   const isOwn = creators.get(address) === stack.name || (isEmptied && stack.accepted.has(address));
   if (!isOwn || command.command === "refresh") return false;
+  if (isEmptied && stack.overdue.has(address)) return true;
   // An older state does not take back what the user has declared since.
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
   // A moved Driver does not change which bucket a resource stands for.
@@ -305,6 +306,34 @@ function asksForDeletion(run: Run, address: Address): boolean {
     const users = declarationsFor(address, [stack.program], stack.state);
     return users.every(({ slot }) => command.target !== undefined && slot !== command.target);
   });
+}
+
+/**
+ * Remembers the deletions that outlast their command: `--replace` has created the successor of a bucket that is not
+ * empty, or the bucket's store was declared gone. An update that uses the bucket again takes the request back.
+ */
+export function recordOverdue(run: Run): void {
+  const { stack, command, stateAfter } = run;
+  const isSuperseded = (address: Address) =>
+    command.replace !== undefined && isSupersededIn(stateAfter, address);
+  const isInGoneStore = (address: Address) =>
+    command.confirmsLoss === true && run.result.output.includes(`${partsOf(address)[1]}: [StoreGone]`);
+  for (const address of run.after.buckets.keys()) {
+    if (isFullUpdate(run) && declarationsFor(address, [stack.program], stateAfter).length > 0)
+      stack.overdue.delete(address);
+    else if (isSuperseded(address) || isInGoneStore(address)) {
+      const emptying = { ...run, command: { ...command, emptied: [address] } };
+      if (asksForDeletion(emptying, address)) stack.overdue.add(address);
+    }
+  }
+}
+
+/** True if the state has the bucket only as the old entry of a replacement. */
+function isSupersededIn(state: Run["stateAfter"], address: Address): boolean {
+  const entries = state.filter(
+    ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === partsOf(address)[1],
+  );
+  return entries.length > 0 && entries.every(({ isComplete }) => !isComplete);
 }
 
 function declaresDeletion({ stack, command }: Run, address: Address): boolean {

@@ -95,11 +95,18 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
 function isDiscardedByRevert(run: Run, address: Address): boolean {
   const { stack, reverts } = run;
   const isDisposable = ({ policy, protectData }: BucketSpec) => policy === "Delete" && !protectData;
+  // The user had asked for this deletion before the failed update, and only a lost store has delayed it.
+  if (stack.overdue.has(address)) return true;
   const wanted = declarationsFor(address, stack.inForce.slice(0, 1), reverts?.state ?? []);
   if (wanted.length === 0)
     return declarationsFor(address, stack.inForce.slice(1), stack.state).some(isDisposable);
+  // Without `emptyOnDelete` the revert stops, and its advice must keep the data.
   return declarationsFor(address, [stack.program], stack.state).some(
-    (bucket) => isDisposable(bucket) && bucket.replaceWith !== undefined && isForced(run, bucket),
+    (bucket) =>
+      isDisposable(bucket) &&
+      bucket.settings.includes("empty") &&
+      bucket.replaceWith !== undefined &&
+      isForced(run, bucket),
   );
 }
 

@@ -90,6 +90,8 @@ export interface StackModel {
   readonly accepted: Set<Address>;
   /** Buckets whose last applied declaration had the policy `Retain`, whatever the state says. */
   readonly retained: Set<Address>;
+  /** Buckets that the user has asked to delete, and that a run has given up for good without deleting them. */
+  readonly overdue: Set<Address>;
   /** The public access and expiries that this stack put in force, until a run names them as left over. */
   readonly hazards: Map<Address, Set<string>>;
 }

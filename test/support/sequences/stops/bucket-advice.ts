@@ -137,6 +137,14 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
+    says: /correct its id or remove it from the program/,
+    // A resource that takes its id from another one has no id to correct.
+    follow: (user) =>
+      changeSubject(user, (bucket, program) => {
+        if (bucket.shares !== undefined) removeBucket(program, bucket);
+      }),
+  },
+  {
     says: /Remove it from the program and run pulumi up/,
     follow: (user) =>
       changeSubject(user, (bucket, program) => {
@@ -158,7 +166,7 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
-    says: /existingBucketId "([^"]+)".* \(1\) Undo only the change to (\w+)(.*)\. \(2\) (?:Add|Replace \w+ with) existingBucketId\. \(3\) Change/,
+    says: /existingBucketId "([^"]+)".* \(1\) (?:Undo only the change to|Set) (\w+)(.*)\. \(2\) (?:Add|Replace \w+ with) existingBucketId\. \(3\) Change/,
     async follow(user, id, field, more) {
       const { session } = user;
       const [subject] = subjectsOf(user);
@@ -179,13 +187,20 @@ export const bucketAdvice: readonly Advice[] = [
         }
         return program;
       };
+      const undone = field === "versioning" ? [] : (applied?.settings ?? []);
+      const keepVersioning = ({ settings }: BucketSpec) => {
+        const isAsked = `${field}${more}`.includes("versioning to true");
+        if (isAsked && !settings.some((name) => isOfField(name, "versioning"))) settings.push("versioning");
+      };
       await user.update(
-        step(applied?.settings ?? [], (bucket) => {
+        step(undone, (bucket) => {
+          keepVersioning(bucket);
           if (more.includes('deletionPolicy to "Retain"')) bucket.policy = "Retain";
         }),
       );
       await user.update(
-        step(applied?.settings ?? [], (bucket) => {
+        step(undone, (bucket) => {
+          keepVersioning(bucket);
           adopt(bucket, id);
         }),
       );
