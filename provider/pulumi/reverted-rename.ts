@@ -96,6 +96,23 @@ export async function rejectDeletionByRevert(
   );
 }
 
+/**
+ * Rethrows the error of a grant that was stopped for the Pods of an existing key. If the new resource is the revert of a
+ * rename, the missing alias is the cause, and the error's own advice would end the renamed resource's keys.
+ */
+export async function withAliasAdvice(
+  ctx: RunContext,
+  component: string | undefined,
+  error: unknown,
+): Promise<never> {
+  if (!(error instanceof RejectedError && error.errorCode === "OldKeyHeld")) throw error;
+  const urn = belowStack(component ?? "");
+  const renamed = (await renamesIn(ctx))?.find(({ createdAs }) => createdAs === urn);
+  if (renamed === undefined) throw error;
+  const text = `No key was granted, because that could end a key that Pods use. ${explain(renamed, urn)}`;
+  throw new RejectedError("OldKeyHeld", text);
+}
+
 function unknownState(ctx: RunContext): string {
   return `That could not be checked, because ${ctx.state.failure}. Make that command work, then run pulumi up again.`;
 }

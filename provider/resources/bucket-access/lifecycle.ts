@@ -39,7 +39,7 @@ import {
   type AccessOutputs,
 } from "./state";
 import { loginOf } from "./login";
-import { accountOf, activateAccount, guardReissue } from "./replacement";
+import { accountOf, activateAccount, guardLostKey, guardReissue } from "./replacement";
 import { errorDetail } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
 import { KeyVerifier } from "./key-verifier";
@@ -116,8 +116,10 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     // The state has the account but not its credentials, so the account is revoked and granted again. The calls use the
     // program's inputs, because the Driver's address may have changed.
     await lifecycleOf(ctx, inputs)?.requireGrantable();
-    if (retainedAccount({ ...inputs, accountId }) === undefined)
+    if (retainedAccount({ ...inputs, accountId }) === undefined) {
+      await guardLostKey(ctx, inputs, olds);
       await revokeBeforeRegrant(ctx, inputs, account, { hasCredentials: false });
+    }
     return regrant(ctx, inputs, olds);
   }
   if (
@@ -403,6 +405,10 @@ async function prepareObjects(
   const recorded = before.recordedAccountId;
   const isKnown = [existing, ...waitingKeys].some((account) => account?.accountId === recorded);
   if (recorded !== undefined && !isKnown && before.blocked === undefined) {
+    // If Pods stop the revoke, the state must keep the account. Otherwise nothing would remove the object's finalizer.
+    await guardLostKey(ctx, inputs).catch((error: unknown) => {
+      throw failedAccess(inputs, { accountId: recorded, granted: null }, errorText(error), error);
+    });
     await revokeOrphanInStatus(ctx, inputs, recorded);
     // Clear the status, so that a later run does not repeat the revoke.
     await lifecycle.revoked({ name, accountId: recorded });

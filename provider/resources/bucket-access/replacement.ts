@@ -8,7 +8,7 @@ import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account, WorkloadSecret } from "../../run/access-records";
-import { stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
+import { isOwnedByUid, stackIdOf, stackIdOfSeed } from "../../kubernetes/ownership";
 import { isWrittenFor, type LiveSecret } from "../../keys/live-secret";
 import { periodOfHiddenKey, periodOfLaterKey, periodOfOverwrittenKey } from "../../keys/periods";
 import { readKeyIn } from "../../keys/observed-secret";
@@ -17,6 +17,7 @@ import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import { keyTimesOf } from "../../keys/key-times";
 import { ownersOf } from "../driver/store-record";
+import { withAliasAdvice } from "../../pulumi/reverted-rename";
 import { select } from "../../util/select";
 import { containsUnknown, plain } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
@@ -142,7 +143,29 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
   // account, `permitReissue` searches the namespace for the Secret that this component wrote.
   const mayBeForced =
     account.record.secret !== undefined && !isNewBucket && (await mayBeInState(ctx, inputs));
-  await permitReissue(ctx, account, findPeriod, mayBeForced ? account : undefined);
+  await permitReissue(ctx, account, findPeriod, mayBeForced ? account : undefined).catch((error: unknown) =>
+    withAliasAdvice(ctx, inputs.parent, error),
+  );
+}
+
+/**
+ * Call before revoking an account of a claim whose credentials the state lacks, as after the import of a state from before
+ * the access was added. If no earlier account explains the Secret of the BucketAccess object, it has this account's key.
+ *
+ * @throws RejectedError if Pods may hold that key.
+ */
+export async function guardLostKey(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds?: AccessOutputs,
+): Promise<void> {
+  const account = accountOf(ctx, inputs);
+  const uid = inputs.objects?.access.uid;
+  const hasEarlierAccount = (account.record.replaced ?? olds?.retiredAccounts) !== undefined;
+  if (uid === undefined || hasEarlierAccount || inputs.authenticationType === "IAM") return;
+  await permitReissue(ctx, account, (secret, live) =>
+    Promise.resolve(isOwnedByUid(live.object, uid) ? periodOfHiddenKey(secret) : undefined),
+  );
 }
 
 /**

@@ -219,6 +219,13 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the import of a state from before a claim's access was added, under its Pods": `minio minio
+    staging add-claim slot=a access=rw; staging up-once; staging rename-access slot=a; staging up-once
+    staging start-pods of=a kind=reloader; staging stall-pods; staging up-failing-rollout; staging import-state age=2`,
+  "the revert of a rename without the opposite alias, while Pods hold a waiting key": `minio minio
+    staging add slot=a app bucket=photos; staging set-rotation of=a overlap=24; staging up-once
+    staging start-pods of=a kind=plain; staging change-trigger of=a; staging up-killed after=2; staging wait hours=25
+    staging rename slot=a alias; staging up-without-pod-lists then=revert`,
   "a destroy under Pods from the first of two adoptions of their Secret": `minio minio
     staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
     staging start-pods of=a kind=plain stalls; staging restart-pods; staging toggle-adopted-secret slot=a
@@ -423,6 +430,8 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the import of a state from before a claim's access was added, under its Pods": ["OldKeyHeld"],
+  "the revert of a rename without the opposite alias, while Pods hold a waiting key": ["OldKeyHeld"],
   "the import of a state from before the Secret of a claim's access was replaced": ["ForeignObject"],
   "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
   "the import of an older state during a stuck rollout": ["OldKeyHeld"],
