@@ -53,9 +53,13 @@ export function dataProtectedMessage(
     lostClaim === null
       ? "set protectData to false and run pulumi up before this change"
       : "set protectData to false and run pulumi up";
+  // If the resource in `replaceWith` is halfway through its replacement, no update can come before this change.
+  const toAvoid = replaces.some((cause) => [byOption, "replaceWith"].includes(cause))
+    ? " To leave it as it is, remove that option."
+    : "";
   return (
     `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data. ` +
-    `${retentionAdvice(olds, isSameName)}. To delete it, ${toDelete}.`
+    `${retentionAdvice(olds, isSameName)}. To delete it, ${toDelete}.${toAvoid}`
   );
 }
 

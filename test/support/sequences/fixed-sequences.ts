@@ -381,6 +381,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging up-failing-step at=1 then=retry`,
   "a new parent for a claim whose bucket is missing": `minio minio
     staging add-claim slot=a; staging up; staging admin-delete slot=a; staging up refresh; staging wrap slot=a; staging up`,
+  "replaceWith on a protected bucket, while the other bucket cannot be created again": `plain plain
+    staging add slot=a bucket=photos; staging add slot=b delete; staging replace-with slot=b of=a
+    staging up-failing-step at=1 on=delete then=revert; staging up-replace slot=a skip-preview`,
   "a second resource for a bucket that is missing": `minio minio
     staging add slot=a app; staging up; staging admin-delete slot=a
     staging share slot=c setting=expire-tmp app of=a; staging up`,

@@ -78,6 +78,15 @@ async function giveUpData(
 
 export const bucketAdvice: readonly Advice[] = [
   {
+    says: /To leave it as it is, remove that option/,
+    // The other advice starts with an update of the earlier program, which an unfinished replacement can prevent.
+    follow: (user) =>
+      user.stop.run.stateAfter.some(({ urn, isComplete }) => urn.includes(":Bucket::") && !isComplete) &&
+      changeSubject(user, (bucket) => {
+        bucket.replaceWith = undefined;
+      }),
+  },
+  {
     says: /deletionPolicy to "Retain" and run pulumi up before this change/,
     follow: (user) =>
       updateFirst(user, (bucket) => {
