@@ -38,12 +38,18 @@ export async function findCurrentSecret(
   const declared = { secret, role: "current", live: await readSecret(client, secret) } as const;
   const isWritten = declared.live !== undefined && !awaitsAdoption(account, declared.live);
   if (isWritten || secret !== account?.record.secret) return declared;
+  let noted: KnownSecret | undefined;
   for (const name of await listUsedSecrets(client, secret.namespace)) {
-    const live = await readUnlessForbidden(client, { ...secret, name });
-    if (live !== undefined && isSecretOf(account, live))
-      return { secret: { ...secret, name }, role: "current", live };
+    const other = { ...secret, name };
+    const live = await readUnlessForbidden(client, other);
+    if (live !== undefined && isSecretOf(account, live)) return { secret: other, role: "current", live };
+    // After a rename, the Secret's annotation has the component's first name. If the state is also outdated, the Secret has
+    // another key than the state, and only the notes of the access connect the two.
+    const isNoted = account.notes?.secrets.some((one) => pathOf(one) === pathOf(other)) === true;
+    if (isNoted && annotationOf(live, resourceAnnotation) !== undefined)
+      noted ??= { secret: other, role: "current", live };
   }
-  return declared;
+  return noted ?? declared;
 }
 
 /**

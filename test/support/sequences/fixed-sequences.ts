@@ -219,6 +219,10 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the import of an older state of a renamed AppBucket, while Pods hold the newer key": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain; staging rename slot=a alias
+    staging toggle-restart of=a; staging change-trigger of=a; staging up-failing-step at=2 then=retry
+    staging import-state age=1; staging import-state age=1`,
   "the import of a state from before a claim's access was added, under its Pods": `minio minio
     staging add-claim slot=a access=rw; staging up-once; staging rename-access slot=a; staging up-once
     staging start-pods of=a kind=reloader; staging stall-pods; staging up-failing-rollout; staging import-state age=2`,
