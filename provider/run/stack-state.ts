@@ -217,10 +217,15 @@ export class ExportedState {
       .flatMap(({ outputs }) => stringAt(outputs, "stackId") ?? []);
   }
 
-  /** The URN of the bucket or database with this name. `undefined` unless exactly one resource has the name. */
+  /**
+   * The URN of the bucket or database with this name. Adopters do not count, because replacing one creates nothing.
+   *
+   * @returns `undefined` unless exactly one other resource has the name.
+   */
   urnOfBucket(name: string): string | undefined {
     const urns = this.#entries
       .filter(({ id, urn }) => id === name && /(dynamic\/cosi|cosi:index):(Bucket|Deployment)::/.test(urn))
+      .filter((entry) => !isAdopter(entry))
       .map(({ urn }) => urn);
     return new Set(urns).size === 1 ? urns[0] : undefined;
   }
@@ -232,7 +237,7 @@ export class ExportedState {
         id === name &&
         stringAt(outputs, "driver", "seed") === driverSeed &&
         stringAt(outputs, "onDelete") !== null &&
-        ["existingBucketId", "existingDeploymentId"].every((key) => stringAt(outputs, key) === null),
+        !isAdopter({ outputs }),
     );
   }
 
@@ -380,4 +385,8 @@ function accountsIn({ outputs }: Entry): { name: string | null; accountId: strin
     name: stringAt(account, "name"),
     accountId: stringAt(account, "accountId"),
   }));
+}
+
+function isAdopter({ outputs }: Pick<Entry, "outputs">): boolean {
+  return ["existingBucketId", "existingDeploymentId"].some((key) => stringAt(outputs, key) !== null);
 }

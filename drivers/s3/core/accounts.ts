@@ -210,7 +210,10 @@ export class Accounts {
           throw new DriverError("invalid-argument", `bucket ${quote(other.bucket)} is listed twice`);
         }
         if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
-          throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`);
+          throw new DriverError(
+            "not-found",
+            `the store has no bucket ${quote(other.bucket)}; restore it, or remove it from the access's additional buckets`,
+          );
         }
       }
       await accountStore(this.backend, accountId).setPermissions(accountId, permissions, record);

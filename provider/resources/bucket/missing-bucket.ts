@@ -48,7 +48,7 @@ export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?
 /**
  * The value with which `--replace` selects the bucket. Providers are not told their URN, so it comes from the state.
  *
- * @returns `undefined` unless exactly one resource has the bucket's name.
+ * @returns `undefined` unless exactly one resource has the bucket's name, apart from those that adopt the bucket.
  */
 export async function findUrn(ctx: RunContext, bucket: BucketOutputs): Promise<string | undefined> {
   const stored = (await ctx.state.readUnconfirmed())?.urnOfBucket(bucket.name);

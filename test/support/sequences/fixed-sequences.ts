@@ -219,6 +219,23 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a move to a store without the bucket that a second resource adopts": `minio minio
+    staging add slot=a; staging share slot=b of=a; staging up; staging move-store; staging up-accepting-store`,
+  "a move after the loss of a bucket that a second resource adopts": `minio minio
+    staging add slot=a; staging share slot=b of=a; staging up; staging admin-delete slot=a
+    staging move-store; staging up-accepting-store`,
+  "a new additional bucket that the store has lost": `minio minio
+    staging add slot=a; staging add slot=b access=rw; staging up; staging admin-delete slot=a
+    staging also-read slot=b of=a; staging up`,
+  "a rotation of a key whose additional bucket the store has lost": `minio minio
+    staging add slot=a; staging add slot=b access=rw; staging also-read slot=b of=a; staging up
+    staging admin-delete slot=a; staging rotate slot=b; staging up`,
+  "a policy for an adopted bucket that lacks the Deny statement of the bucket's owner": `plain plain
+    staging add slot=a setting=deny-delete bucket=photos; staging up
+    production add slot=a bucket=photos; production adopt slot=b setting=public bucket=photos; production up`,
+  "a takeover whose policy lacks a Deny statement of the bucket": `minio minio
+    production admin-create bucket=photos configured
+    production take-ownership slot=b setting=deny-delete bucket=photos from=owner; production up`,
   "the import of an older state of a renamed AppBucket, while Pods hold the newer key": `minio minio
     staging add slot=a app; staging up-once; staging start-pods of=a kind=plain; staging rename slot=a alias
     staging toggle-restart of=a; staging change-trigger of=a; staging up-failing-step at=2 then=retry

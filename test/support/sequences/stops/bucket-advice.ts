@@ -325,7 +325,7 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
-    says: /additionalBuckets\[0\]\.accessMode .* Remove it or use another class/,
+    says: /additionalBuckets\[0\]\.accessMode .* Remove it or use another class|remove it from the access's additional buckets/,
     follow: (user) =>
       user.changePlan((program) => {
         for (const access of program.buckets.flatMap(accessesOf))
