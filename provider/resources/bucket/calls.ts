@@ -25,6 +25,7 @@ import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { select } from "../../util/select";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
+import { tryStore, type Subject } from "../driver/store-presence";
 import { warnOfEarlierAccount } from "./account-calls";
 import { hasUniqueName } from "./naming";
 import {
@@ -36,7 +37,7 @@ import {
   type CheckedInputs,
   type KnownBucket,
 } from "./state";
-import { storeScope } from "../../driver/call/store-scope";
+import { storeScope, type StoreScope } from "../../driver/call/store-scope";
 import { dataNoun, describeStore } from "./store-name";
 import { targetOf, type Retrying } from "./target";
 import { isAppBucketUrn, isAppDatabaseUrn } from "../../util/type-token";
@@ -321,11 +322,26 @@ export async function deleteAtDriver(
       );
     } else if (!succeededEarlier(error)) {
       // The error asks the user to empty the bucket. During a move, two stores have a bucket of this name.
-      if (hasCode(error, status.FAILED_PRECONDITION)) ctx.log.info(`Could not delete ${described()}.`);
+      if (hasCode(error, status.FAILED_PRECONDITION)) {
+        const scope = await respondingStore(ctx, { driver, name, bucketId: request.bucketId });
+        ctx.log.info(`Could not delete ${scope ? storeScope.run(scope, described) : described()}.`);
+      }
       throw error;
     }
   }
   ctx.log.info(`Deleted ${described()}.`);
+}
+
+/**
+ * A scope that names only the store that the driver reaches now. A failed call reports no store, and after a move the
+ * recorded one has the original bucket, which the user must not empty by mistake.
+ */
+async function respondingStore(ctx: RunContext, bucket: Subject): Promise<StoreScope | undefined> {
+  const current = storeScope.getStore();
+  if (current?.expected === undefined) return current;
+  const scope = { ...current };
+  if (scope.reported === undefined) await tryStore(ctx, bucket, scope, "bucket");
+  return { ...scope, expected: undefined };
 }
 
 /** Store credentials that are passed to the driver with a call. */
