@@ -39,7 +39,9 @@ export async function requireRestorable(
   const hasOwnName = await isLeft(name);
   if (nameComputed !== true)
     return requireRestorableSecret(ctx, history, { hasExisted: hasOwnName === true });
-  for (const former of hasOwnName === true ? [] : formers) {
+  // A resource that returns to the bucket of its own name does not start empty, whatever its aliases have left behind.
+  const returnsToOwn = hasOwnName === true || state?.hasId(name) === true;
+  for (const former of returnsToOwn ? [] : formers) {
     const id = computeBucketName(former);
     const input = `${nameInputOf(parent)}: ${JSON.stringify(id)}`;
     const isFound = await isLeft(id);

@@ -441,10 +441,18 @@ function isIncomplete(olds: BucketOutputs): boolean {
   return olds.__managedSettings !== undefined || olds.bucketMissing === true;
 }
 
-/** True if another resource of this run has just removed a setting that this one has had since an earlier run. */
+/**
+ * True if another resource of this run may have taken away a setting that this one has had since an earlier run. It has
+ * either removed the setting, or created the adopted bucket again, as `--replace` does for a lost bucket.
+ */
 function lostSetting(ctx: RunContext, olds: BucketOutputs): boolean {
+  const { driver, existingBucketId } = olds;
+  const isRecreated =
+    existingBucketId !== undefined &&
+    ctx.records.bucketByName(driver, existingBucketId).createdBy !== undefined;
   return declaredFields(olds.settings).some(
-    (field) => ctx.settingWriters.removedBy(settingOf(olds, field), resourceOf(olds)) !== undefined,
+    (field) =>
+      isRecreated || ctx.settingWriters.removedBy(settingOf(olds, field), resourceOf(olds)) !== undefined,
   );
 }
 

@@ -443,6 +443,30 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the adoption of a shared bucket with a setting that its owner has too": `minio minio
     staging add slot=b setting=expire-tmp; staging up; staging share slot=c of=b; staging up
     staging readopt slot=c setting=expire-all; staging up`,
+  "--replace of a lost bucket on which a second resource has a setting": `minio minio
+    staging add slot=b; staging share slot=c setting=tags of=b; staging up; staging admin-delete slot=b
+    staging toggle-access slot=b mode=ro; staging up`,
+  "--replace of a lost bucket after the revert of a moved setting": `minio minio
+    staging add slot=a delete=emptying; staging share slot=b setting=expire-by-tag of=a; staging up
+    staging admin-delete slot=a; staging move-settings to=owner; staging up`,
+  "--replace of a bucket that is deleted first, and whose alias has left a retained one": `minio minio
+    staging add slot=a; staging add slot=b access=rw; staging up; staging replace-with slot=b of=a
+    staging change-parameter slot=a parameter=expire-tagged; staging rename slot=b alias; staging up
+    staging up-replace slot=b`,
+  "the removal of a copied bucket that is not empty, in the update that moves its Driver": `minio minio
+    staging add slot=b delete; staging up; staging move-store copy=tags; staging remove slot=b
+    staging up-accepting-store`,
+  "the same removal in an accepted store without tags": `plain plain
+    staging add slot=a delete; staging up; staging move-store copy=objects; staging remove slot=a
+    staging up-killed after=1`,
+  "--replace of a copied bucket that is not empty, in a store without tags": `plain plain
+    staging add slot=a unprotected delete; staging up; staging move-store copy=objects; staging up-replace slot=a`,
+  "the revert of a takeover with Delete and without protection": `minio minio
+    staging add slot=b access=wo; staging up; production add slot=a bucket=photos; production up
+    staging admin-delete slot=b; staging take-ownership slot=c unprotected bucket=photos from=owner delete=emptying
+    staging rotate slot=b; staging up-accepting-store`,
+  "a refresh in the update that renames a missing bucket": `minio minio
+    staging add slot=b; staging up; staging admin-delete slot=b; staging rename slot=b alias; staging up refresh`,
   "a request for the name that another bucket has kept in a revert": `minio minio
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
