@@ -384,7 +384,10 @@ export class Buckets {
     if (records === undefined) await requireSettled(this.backend, id, tags);
     if (records !== undefined && isUnclaimed(tags)) {
       // Only the caller knows who created it, which is not enough to delete an object.
-      await this.#deleteEmpty(id, undefined, `${records}, so the driver never deletes objects; remove them`);
+      const advice =
+        `${records}, so the driver never deletes objects; remove them, unless they belong to another stack, which the ` +
+        "driver cannot tell; to keep the bucket, remove the resource with pulumi state delete";
+      await this.#deleteEmpty(id, undefined, advice);
       return undefined;
     }
     if (

@@ -461,6 +461,13 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging up-killed after=1`,
   "--replace of a copied bucket that is not empty, in a store without tags": `plain plain
     staging add slot=a unprotected delete; staging up; staging move-store copy=objects; staging up-replace slot=a`,
+  "a destroy in an accepted store without tags, where another stack has a bucket of the same name": `plain plain
+    staging add slot=a bucket=photos delete; staging up; production driver store=second
+    production add slot=a bucket=photos delete; production up; production move-store copy=objects
+    production up-accepting-store; production destroy`,
+  "--replace in a store without tags, where another stack has a bucket of the same name": `plain plain
+    staging add slot=a unprotected bucket=photos delete; staging up; production driver store=second
+    production add slot=a bucket=photos delete; production up; staging move-store copy=objects; staging up-replace slot=a`,
   "the revert of a takeover with Delete and without protection": `minio minio
     staging add slot=b access=wo; staging up; production add slot=a bucket=photos; production up
     staging admin-delete slot=b; staging take-ownership slot=c unprotected bucket=photos from=owner delete=emptying

@@ -209,10 +209,14 @@ export class Session {
     return true;
   }
 
-  /** As `pulumi state delete`. @returns False if the executor cannot do that. */
-  async deleteFromState(urn: string): Promise<boolean> {
+  /**
+   * As `pulumi state delete`, which asks for the entry if a replacement has left two with the URN.
+   *
+   * @returns False if the executor cannot do that.
+   */
+  async deleteFromState(urn: string, id: string): Promise<boolean> {
     if (this.executor.deleteFromState === undefined) return false;
-    this.executor.deleteFromState(urn.replace(/parent\/(?=[^:]+$)/, ""));
+    this.executor.deleteFromState(urn.replace(/parent\/(?=[^:]+$)/, ""), id);
     this.model.state = (await this.executor.state()).map(withParentInName);
     return true;
   }

@@ -68,7 +68,7 @@ export interface StackExecutor {
   /** Returns a function that imports the state that {@link state} last returned. */
   backUp(): () => Promise<void>;
   /** As `pulumi state delete`, for the end of a URN. Only the simulated engine can. */
-  deleteFromState?(urnEnd: string): void;
+  deleteFromState?(urnEnd: string, id?: string): void;
   /** Discards the state. */
   remove(): Promise<void>;
 }

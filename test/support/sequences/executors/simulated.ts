@@ -151,8 +151,10 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
           return Promise.resolve();
         };
       },
-      deleteFromState(urnEnd) {
-        stack.state = stack.state.filter(({ urn }) => !urn.endsWith(urnEnd));
+      deleteFromState(urnEnd, id) {
+        stack.state = stack.state.filter(
+          (entry) => !(entry.urn.endsWith(urnEnd) && (id === undefined || entry.id === id)),
+        );
       },
       remove: () => Promise.resolve(),
     });

@@ -261,18 +261,21 @@ export const bucketAdvice: readonly Advice[] = [
     follow: (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket)),
   },
   {
-    says: /cannot delete bucket "([^"]+)".* to keep it, remove the resource with pulumi state delete/,
+    says: /cannot delete bucket "([^"]+)".* to keep (?:it|the bucket), remove the resource with pulumi state delete/,
     async follow(user, name) {
       const { program, state } = user.session.model;
       const isNeeded = ownBucketsIn(user).every(
         (address) =>
           user.stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0,
       );
-      const isDeclared = (urn: string) => program.buckets.some((bucket) => bucket.name === nameInUrn(urn));
+      const isDeclared = (urn: string) =>
+        user.stop.run.command.command === "up" &&
+        program.buckets.some((bucket) => bucket.name === nameInUrn(urn));
       const entry = state.find(
-        ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === name && !isDeclared(urn),
+        ({ urn, outputs, isComplete }) =>
+          urn.includes(":Bucket::") && outputs["name"] === name && !(isComplete && isDeclared(urn)),
       );
-      return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn);
+      return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn, name);
     },
   },
   {

@@ -85,10 +85,10 @@ export function ownBucketsIn({ session: { checker, model }, stop }: Follower): A
       partsOf(address)[1] === bucketNameIn(stop.error) &&
       (checker.creators.get(address) === model.name || accepted.has(address)),
   );
+  const [, endpoint] = /Could not delete bucket \S+ at (http\S+)/.exec(stop.run.result.output) ?? [];
+  const [named] = Object.entries(checker.stores).find(([, { server }]) => server.endpoint === endpoint) ?? [];
+  if (named !== undefined) return own.filter((address) => partsOf(address)[0] === named);
   if (own.length < 2) return own;
-  const [, named] = /Could not delete bucket \S+ at (http\S+)/.exec(stop.run.result.output) ?? [];
-  if (named !== undefined)
-    return own.filter((address) => checker.stores[partsOf(address)[0]].server.endpoint === named);
   // The output omits an address that may be secret. The user then goes by the program.
   const isKept = (address: Address) =>
     stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0;
