@@ -208,7 +208,7 @@ const reasons: Readonly<Record<string, Reason>> = {
             access.alsoReads !== undefined &&
             keyLocations.some(
               ({ key, access: name }) =>
-                key.grantedAs?.mode === "wo" && continues(access, { name, aliases: [] }),
+                key.grantedAs.some(({ mode }) => mode === "wo") && continues(access, { name, aliases: [] }),
             ),
         ),
   },
