@@ -308,13 +308,8 @@ export async function deleteAtDriver(
 ): Promise<void> {
   const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };
-  // The state says only whether its own endpoint is secret. If the Driver has another one now, that may be a secret.
-  const current = { ...driver, ...ctx.drivers.current(driver) };
-  const isPlain =
-    plainEndpoint &&
-    (current.s3?.endpoint ?? current.postgres?.host) === (driver.s3?.endpoint ?? driver.postgres?.host);
   const described = () =>
-    `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver: current, plainEndpoint: isPlain })}`;
+    `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint }, ctx.drivers.current(driver))}`;
   try {
     await connect(ctx, driver).client.deleteBucket(request, target);
     if (storeScope.getStore()?.wasSkipped === true) return;

@@ -113,7 +113,7 @@ function reportRetained(
   if (presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing")
     return;
   ctx.log.info(
-    `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs)}: ${why}. ` +
+    `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
       `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
   );
 }

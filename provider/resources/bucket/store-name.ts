@@ -1,6 +1,7 @@
 import { contractTerms } from "../../contracts/registry";
 import { storeScope } from "../../driver/call/store-scope";
 import type { DriverReference } from "../../driver/reference";
+import type { ResolvedDriver } from "../../run/drivers";
 import { containsUnknown, isRecord } from "../../util/values";
 import { isBundledPostgresDriver } from "../deployment/identity";
 
@@ -9,17 +10,23 @@ export function dataNoun(driver: DriverReference): string {
   return isBundledPostgresDriver(driver) ? "database" : contractTerms(driver).object;
 }
 
-/** Names the store of the current operation: its driver, and its address unless that may be a secret. */
-export function describeStore({
-  driver,
-  plainEndpoint = false,
-}: {
-  readonly driver: DriverReference;
-  readonly plainEndpoint?: boolean;
-}): string {
-  const { driverName, s3, postgres, environment, secretCommand } = driver;
-  const mayBeSecret =
-    environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !plainEndpoint);
+/**
+ * Names the store of the current operation: its driver, and its address unless that may be a secret.
+ *
+ * @param current The Driver's settings in this run. The state says only whether its own endpoint is secret, so if the
+ * Driver has another endpoint now, no address is printed.
+ */
+export function describeStore(
+  { driver, plainEndpoint = false }: { readonly driver: DriverReference; readonly plainEndpoint?: boolean },
+  current: ResolvedDriver = driver,
+): string {
+  const endpointOf = ({ s3, postgres }: ResolvedDriver) => s3?.endpoint ?? postgres?.host;
+  const isPlain = plainEndpoint && endpointOf(current) === endpointOf(driver);
+  const { driverName } = driver;
+  const mayBeSecret = [driver, current].some(
+    ({ s3, postgres, environment, secretCommand }) =>
+      environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !isPlain),
+  );
   const scope = storeScope.getStore();
   const address = mayBeSecret ? undefined : addressOf(scope?.reported ?? scope?.expected?.identity);
   return address === undefined ? `driver ${driverName}` : `${address} (driver ${driverName})`;

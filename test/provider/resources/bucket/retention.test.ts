@@ -7,6 +7,8 @@ import { driverReference } from "../../../support/settings";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { bucketProvider as provider } from "../../../support/providers";
 import { createProvider as noticeProvider } from "../../../../provider/resources/bucket/retain-notice";
+import { storeScope } from "../../../../provider/driver/call/store-scope";
+import { describeStore } from "../../../../provider/resources/bucket/store-name";
 import { followAlias } from "../../../../provider/plugin/resource-calls";
 
 describe("data retention of a Bucket", () => {
@@ -192,6 +194,25 @@ describe("data retention of a Bucket", () => {
       ]);
       assert.deepEqual(await removal({ ...retain, name: undefined, existingBucketId: "old" }), [
         `Retained bucket old at ${store}: it existed before. To use it again, set existingBucketId: "old".`,
+      ]);
+    });
+
+    it("without the address if the Driver has another endpoint now, which may be secret [DATA-006]", () => {
+      const driver = { ...driverReference(fake.fake.endpoint), s3: { endpoint: address } };
+      const owners = { owners: [], buckets: [], account: false };
+      const describeAt = (endpoint: string) =>
+        storeScope.run(
+          {
+            expected: undefined,
+            owners,
+            ownersAreComplete: true,
+            reported: JSON.stringify({ address: endpoint }),
+          },
+          () => describeStore({ driver, plainEndpoint: true }, { ...driver, s3: { endpoint } }),
+        );
+      assert.deepEqual([address, "https://secret.example.org"].map(describeAt), [
+        store,
+        "driver fake.example.com",
       ]);
     });
 
