@@ -13,21 +13,20 @@ export function dataNoun(driver: DriverReference): string {
 /**
  * Names the store of the current operation: its driver, and its address unless that may be a secret.
  *
- * @param current The Driver's settings in this run. The state says only whether its own endpoint is secret, so if the
- * Driver has another endpoint now, no address is printed.
+ * @param current The Driver's settings in this run. The state says only whether its own endpoint is secret. So if the
+ * store has responded at another endpoint, that endpoint is not printed.
  */
 export function describeStore(
   { driver, plainEndpoint = false }: { readonly driver: DriverReference; readonly plainEndpoint?: boolean },
   current: ResolvedDriver = driver,
 ): string {
-  const endpointOf = ({ s3, postgres }: ResolvedDriver) => s3?.endpoint ?? postgres?.host;
-  const isPlain = plainEndpoint && endpointOf(current) === endpointOf(driver);
-  const { driverName } = driver;
-  const mayBeSecret = [driver, current].some(
-    ({ s3, postgres, environment, secretCommand }) =>
-      environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !isPlain),
-  );
+  const { driverName, s3, postgres, environment, secretCommand } = driver;
   const scope = storeScope.getStore();
+  const endpointOf = (settings: ResolvedDriver) => settings.s3?.endpoint ?? settings.postgres?.host;
+  if (scope?.reported !== undefined && endpointOf(current) !== endpointOf(driver))
+    return `the Driver's new endpoint (driver ${driverName})`;
+  const mayBeSecret =
+    environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !plainEndpoint);
   const address = mayBeSecret ? undefined : addressOf(scope?.reported ?? scope?.expected?.identity);
   return address === undefined ? `driver ${driverName}` : `${address} (driver ${driverName})`;
 }

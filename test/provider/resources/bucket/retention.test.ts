@@ -212,7 +212,7 @@ describe("data retention of a Bucket", () => {
         );
       assert.deepEqual([address, "https://secret.example.org"].map(describeAt), [
         store,
-        "driver fake.example.com",
+        "the Driver's new endpoint (driver fake.example.com)",
       ]);
     });
 

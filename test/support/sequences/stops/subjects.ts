@@ -87,6 +87,8 @@ export function ownBucketsIn({ session: { checker, model }, stop }: Follower): A
   );
   const [, endpoint] = /Could not delete bucket \S+ at (http\S+)/.exec(stop.run.result.output) ?? [];
   const [named] = Object.entries(checker.stores).find(([, { server }]) => server.endpoint === endpoint) ?? [];
+  if (/Could not delete bucket \S+ at the Driver's new endpoint/.test(stop.run.result.output))
+    return own.filter((address) => partsOf(address)[0] === stop.run.stack.program.store);
   if (named !== undefined) return own.filter((address) => partsOf(address)[0] === named);
   if (own.length < 2) return own;
   // The output omits an address that may be secret. The user then goes by the program.
