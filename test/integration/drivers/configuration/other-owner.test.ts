@@ -35,7 +35,11 @@ async function keep(resource: Lifecycle, outputs: Properties, program: Propertie
 
 async function assertDeletedAsGone(resource: Lifecycle, outputs: Properties): Promise<void> {
   beginRun();
-  assertCode((await printed(() => resource.delete(outputs))).join("\n"), "OtherOwner", "nothing was changed");
+  assertCode(
+    (await printed(() => resource.delete(outputs))).join("\n"),
+    "OtherOwner",
+    /nothing was changed/i,
+  );
 }
 
 describe("a name that another stack has taken after an administrator freed it", function () {

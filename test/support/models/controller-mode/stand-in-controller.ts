@@ -220,6 +220,8 @@ export class StandInController {
     const bucket = await this.#require(bucketKind, text(claim, "status", "bucketName"));
     if (bucket.metadata.deletionTimestamp === undefined) {
       this.#begin("delete Bucket");
+      // The sidecar adds its finalizer before a Bucket becomes ready. The Buckets in the fixtures of releases lack it.
+      if (isReady(bucket)) await this.#setFinalizers(bucketKind, bucket, finalizers.bucket);
       if (await this.client.delete(bucketKind, bucket.metadata)) return;
     }
     this.#begin("delete");
