@@ -100,8 +100,8 @@ export function requireOwnedByUid(
   owner: { kind: string; name: string; uid: string },
 ): void {
   if (isOwnedByUid(object, owner.uid)) return;
-  // After the import of an older state, the object can belong to a namesake of the owner that no state has. Nothing will
-  // remove the finalizers for that namesake, so a plain delete would hang.
+  // After the import of an older state, the object can belong to an owner that has the same name but another UID, and is
+  // in no state. Nothing will remove the finalizers for that owner, so a plain delete would hang.
   const { ownerReferences = [], finalizers = [] } = object.metadata;
   const isLeftOver = ownerReferences.some(
     ({ kind: ownerKind, name }) => ownerKind === owner.kind && name === owner.name,

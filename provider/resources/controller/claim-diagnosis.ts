@@ -20,7 +20,7 @@ export function whyUnready({ object: claim, bucket }: Observation, operation: Op
   if (bucketName(claim) === null) {
     return isBucketReady(claim)
       ? "the sidecar marked the claim ready before the controller had recorded its Bucket. If the controller was " +
-          `interrupted, it skips the claim for good. If this state lasts, an administrator runs: ${setReady(claim, false)}`
+          `interrupted, it never processes the claim again. If this state lasts, an administrator runs: ${setReady(claim, false)}`
       : "no COSI controller has processed the claim yet. Unless many claims are waiting, check that it is running and that the class exists.";
   }
   if (!hasControllerFinalizer(claim)) {

@@ -207,7 +207,7 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
       // Long enough for the first attempt to repair.
       const update = claims.update(state, claim({ timeoutSeconds: 2.5 }));
       const output = lines;
-      await follow(await timeout(update, "skips the claim for good"));
+      await follow(await timeout(update, "never processes the claim again"));
       assert.doesNotMatch(output.join(), /cannot repair/);
       await assertRecovers(state);
     });
