@@ -99,6 +99,8 @@ describe("controller mode with a stand-in controller", function () {
   const liveClaim = () => env.cluster.get(bucketClaimKind, "photos", namespace);
   async function create(resource: Lifecycle, news: Properties): Promise<Properties> {
     const { outputs } = await resource.create(news);
+    // A user who may not read Buckets cannot wait for the sidecar's last write, which would undo a test's own edit.
+    await env.controller.endOfPass(String(outputs["uid"]));
     nextRun();
     return outputs;
   }

@@ -129,6 +129,11 @@ export class StandInController {
     if (hasStopped) await this.#catchUp();
   }
 
+  /** Resolves when the running pass for an object has ended. The sidecar writes a Bucket after its claim is ready. */
+  endOfPass(uid: string): Promise<void> {
+    return this.#locks.run(uid, () => Promise.resolve());
+  }
+
   #begin(write: Write): void {
     const program = writes.controller.some((own) => own === write) ? "controller" : "sidecar";
     if (write === this.#stopsBefore) this.#stopped = program;
