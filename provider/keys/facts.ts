@@ -45,6 +45,8 @@ export interface GatheredFacts extends RevokeFacts {
   readonly secrets?: readonly WorkloadSecret[];
   /** The former Secrets whose Pods the user may not see. */
   readonly deniedSecrets?: readonly WorkloadSecret[];
+  /** The Pods that name one of the access's other Secrets, which never gets the new key. */
+  readonly onFormerSecret?: readonly SecretUser[];
   /** A time by which a newer key had replaced the old key in the Secret. Absent if none has. */
   readonly overwrittenAt?: number | undefined;
   /** The Pods that have `podAnnotations`, or that `restartWorkloads` covers. */
@@ -79,6 +81,7 @@ export async function gatherRevokeFacts(
       secret: current.secret,
       secrets: secrets.map((one) => one.secret),
       deniedSecrets: denied,
+      onFormerSecret: secrets.flatMap(({ role, pods }) => (role === "current" ? [] : pods)),
       overwrittenAt,
       holders: holdersOf(withSecretNotes(situation, live), usage, Date.now()),
       expectedToMove: expectedToMove(situation, usage),

@@ -44,6 +44,10 @@ export function warnOfGap(ctx: RunContext, name: string): void {
 export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): string {
   if (typeof holders !== "object") return "";
   const pods = group ? holders[group] : [...holders.leaving, ...holders.upcoming, ...holders.staying];
+  return workloadNames(pods);
+}
+
+function workloadNames(pods: readonly SecretUser[]): string {
   const all = [...new Set(pods.map(workloadName))];
   const others = all.length - maxNamedWorkloads;
   return all.slice(0, maxNamedWorkloads).join(", ") + (others > 0 ? ` and ${others} more` : "");
@@ -96,7 +100,7 @@ function explainHeldKey(reason: Obstacle, facts: GatheredFacts): string {
     );
   }
   return (
-    `because these workloads still use it: ${workloadsOf(facts)}. Fix their rollout, restart them or let them ` +
+    `because these workloads still use it: ${workloadsOf(facts)}.${formerSecretAdvice(facts)} Fix their rollout, restart them or let them ` +
     `finish, then run \`pulumi up\` again. To wait longer, raise rotation.waitSeconds.${preventionAdvice(facts)}`
   );
 }
@@ -131,8 +135,8 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
           : "";
       return [
         "OldKeyHeld",
-        `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}. Fix their ` +
-          `rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
+        `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}.` +
+          `${formerSecretAdvice(facts)} Fix their rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
       ];
     }
     case "held":
@@ -156,9 +160,25 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
 
 export function stillInUse(facts: GatheredFacts): string {
   return (
-    `because these workloads still use it: ${workloadsOf(facts, "staying")}. Restart them or let them finish, ` +
-    "then run `pulumi up` again."
+    `because these workloads still use it: ${workloadsOf(facts, "staying")}.${formerSecretAdvice(facts)} ` +
+    "Restart them or let them finish, then run `pulumi up` again."
   );
+}
+
+/**
+ * After a change of `secretName`, a restart alone does not help a workload that still names the former Secret: its new Pods
+ * cannot start, or read no new key. The sentence starts with a space, to be appended.
+ */
+function formerSecretAdvice(facts: GatheredFacts): string {
+  const { holders, onFormerSecret = [] } = facts;
+  if (typeof holders !== "object") return "";
+  const pods = [...holders.leaving, ...holders.upcoming, ...holders.staying].filter(
+    (pod) =>
+      onFormerSecret.includes(pod) && pod.terminatesAt === undefined && pod.workload.obstacle !== "Job",
+  );
+  return pods.length === 0
+    ? ""
+    : ` The Pods of ${workloadNames(pods)} use a former Secret, so first make sure that their Pod template names ${secretOf(facts)}.`;
 }
 
 /** Advice on how later rotations can restart the Pods that stay. Each sentence starts with a space, to be appended. */
@@ -194,9 +214,9 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
   if (workloadsOf(facts) !== "") {
     const advice =
       cause === "removal"
-        ? "They have no access until they restart with another key."
-        : `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
-    const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}. ${advice}`;
+        ? " They have no access until they restart with another key."
+        : `${formerSecretAdvice(facts)} Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
+    const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}.${advice}`;
     const warning = facts.adopted === true ? releasedKeyWarning(facts) : text;
     ctx.log.warn("access", access, withCode("OldKeyInUse", warning));
   }

@@ -29,6 +29,19 @@ function restart(application: FakeApplication): void {
 
 export const keyAdvice: readonly Advice[] = [
   {
+    says: /The Pods of (.*?) use a former Secret, so first make sure that their Pod template names Secret ([\w-]+)\/([\w-]+)/,
+    follow: (user, workloads, namespace, name) =>
+      changeWorkloads(user, (application) => {
+        repair(application);
+        // Pulumi writes the template of an annotated application.
+        if (application.kind === "annotated" || !workloads.includes(`/${application.name}`)) return;
+        // A workload cannot change its namespace, so the user deletes it to deploy it beside the Secret.
+        if (workloads.includes(` ${namespace}/${application.name}`))
+          application.apply([{ secretRef: { name } }], {});
+        else application.delete();
+      }),
+  },
+  {
     says: /Fix their rollout or let it finish|Fix the workload, then run/,
     follow: (user) => changeWorkloads(user, repair),
   },
