@@ -315,7 +315,8 @@ function describeFailedRecovery({ driver }: CheckedInputs, error: unknown): stri
   const { object } = contractTerms(driver);
   const hint =
     `The driver returns the account only while the ${object} exists. If the ${object} was adopted, create an empty one ` +
-    `of that name in the store. If this stack created it, \`pulumi up --replace <URN of the ${object}>\` creates an empty one.`;
+    `of that name in the store that the unconfirmed grant was sent to. If this stack created it, ` +
+    `\`pulumi up --replace <URN of the ${object}>\` creates an empty one.`;
   return `${errorDetail(new DriverError({ ...failure.details, hint }))} Then repeat the command.`;
 }
 

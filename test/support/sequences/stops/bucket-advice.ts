@@ -105,13 +105,15 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
-    says: /If the bucket was adopted, create an empty one of that name in the store/,
-    follow(user) {
+    says: /If the bucket was adopted, create an empty one of that name in the store that the unconfirmed grant was sent to/,
+    async follow(user) {
       const name = bucketNameIn(user.stop.error);
-      const adoption = earlierDeclarations(user, name).find(({ bucket }) => bucket.adopts);
-      if (adoption === undefined) return false;
-      const store = adoption.bucket.usesNextDriver ? "second" : adoption.program.store;
-      return user.session.createBucket(`${store}/${name}`, {});
+      // After a failed move and its revert, the latest program names the store that has the bucket.
+      for (const { bucket, program } of earlierDeclarations(user, name)) {
+        const store = bucket.usesNextDriver ? "second" : program.store;
+        if (bucket.adopts && (await user.session.createBucket(`${store}/${name}`, {}))) return true;
+      }
+      return false;
     },
   },
   {
