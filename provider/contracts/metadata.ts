@@ -126,8 +126,11 @@ export interface ExpectedStore {
   readonly owner: string;
   readonly bucketId?: string | undefined;
   readonly accountId?: string | undefined;
-  /** `<access key ID> <account ID>`. It finds a Garage key that has lost its name, which is the account's only other trace. */
-  readonly issuedKey?: string | undefined;
+  /**
+   * `<access key ID> <account ID>` of the current key and of each waiting key, separated by commas. The ID finds a Garage
+   * key that has lost its name, which is the account's only other trace.
+   */
+  readonly issuedKeys?: string | undefined;
   /** Comma-separated values of {@link wrongStoreMetadata} that the user has accepted. */
   readonly accepted?: string | undefined;
   /** Asks whether the bucket or the account exists. */

@@ -5,14 +5,14 @@ import { readString, tryParseRecord } from "../../../provider/util/values";
 
 const running = new AsyncLocalStorage<string>();
 
-/** Runs a call with the `ExpectedStore.issuedKey` in its metadata. */
+/** Runs a call with the `ExpectedStore.issuedKeys` in its metadata. */
 export function withIssuedKey<T>(metadata: Metadata, call: () => T): T {
   const expected = tryParseRecord(metadata.get(storeMetadata)[0]?.toString());
-  return running.run(readString(expected?.["issuedKey"]), call);
+  return running.run(readString(expected?.["issuedKeys"]), call);
 }
 
 /** The ID of the key that the running call's state has for an account. It identifies the key, but proves nothing. */
 export function issuedKeyId(accountId: string): string | undefined {
-  const [keyId, account] = running.getStore()?.split(" ") ?? [];
-  return account === accountId ? keyId : undefined;
+  const pairs = (running.getStore() ?? "").split(",").map((pair) => pair.split(" "));
+  return pairs.find(([, account]) => account === accountId)?.[0];
 }

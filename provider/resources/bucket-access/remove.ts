@@ -24,7 +24,7 @@ import { maskGranted } from "./granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./key-verifier";
 import { revokeWaitingTokens } from "./renewal";
-import { accountOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
+import { accountOf, lostKeyOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
 import { isAccountGone, narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
@@ -47,18 +47,15 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
     await revokeEntry(permit, ctx, outputs, { isFinal: deletion.planned !== "deleteFirst" });
     record.recordKey(outputs.name, { revokedAs: "entry" });
   };
-  const decision = await (credentials === undefined
+  const key = credentials?.key ?? lostKeyOf(outputs);
+  const decision = await (key === undefined
     ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
-    : revokeKey(
-        ctx,
-        { ...call, key: credentials.key },
-        { observed, send, isGone: () => isAccountGone(ctx, outputs) },
-      ));
+    : revokeKey(ctx, { ...call, key }, { observed, send, isGone: () => isAccountGone(ctx, outputs) }));
   if (decision.action !== "revoke") {
     // The tokens of a waiting key are revoked with that key. Release 0.5.0 listed a key without its tokens, so nothing
     // would revoke them later.
     const areTokensListed = call.successor?.waitingKeys.some(
-      (key) => key.name === outputs.name && "tokens" in key,
+      (listed) => listed.name === outputs.name && "tokens" in listed,
     );
     if (decision.action !== "keep" || !areTokensListed) await revokeWaitingTokens(ctx, outputs, outputs);
   }

@@ -1,5 +1,5 @@
 // What the replacement of an access needs to know about its old and its new account.
-import { credentialDetector, loginOf, isSameLogin } from "./login";
+import { credentialDetector, keyIn, loginOf, isSameLogin } from "./login";
 import { adopted } from "./existing-account";
 import type { KnownAccount } from "./account";
 import { requireExtensionSupport } from "./calls";
@@ -49,7 +49,7 @@ export function accountOf(
       : [],
     credentials: accountId === null || granted === null ? undefined : { login: loginOf(granted), areIn, key },
     waitingKeys: waitingKeysOf(access).map((old) => ({
-      terms: access.__waitingTerms?.[old.name] ?? key.terms,
+      terms: access.__waitingTerms?.[old.name] ?? termsOf(access),
       ...old,
     })),
     notes: notesIn(access),
@@ -59,7 +59,7 @@ export function accountOf(
 /** The account's own key, in the form in which a later account would list it as a waiting key. */
 function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
   const { name = "", accountId, checksum = null, additionalBuckets = [], renewal } = access;
-  const { parameters = {}, policyActions = null, serviceAccount = null, issued = null } = access;
+  const { keyId } = keyIn(access.granted ?? null);
   return {
     name,
     accountId: accountId ?? "",
@@ -69,11 +69,26 @@ function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
     // is left unknown.
     grantedAt: renewal === undefined ? (access.grantedAt ?? null) : null,
     ...(access.__adoptedAt !== undefined && { adoptedAt: access.__adoptedAt }),
-    terms: { parameters, policyActions, serviceAccount, issued },
+    terms: { ...termsOf(access), ...(keyId !== "" && keyId !== accountId && { keyId }) },
     additionalBuckets,
     owners: ownersOf(access),
     ...(renewal?.superseded.length ? { tokens: renewal.superseded } : {}),
   };
+}
+
+function termsOf(access: Partial<AccessOutputs>): WaitingAccount["terms"] {
+  const { parameters = {}, policyActions = null, serviceAccount = null, issued = null } = access;
+  return { parameters, policyActions, serviceAccount, issued };
+}
+
+/**
+ * The key of a claim's account whose credentials the state lacks. {@link guardLostKey} leaves such an entry when it stops
+ * an update for the key's Pods. If the user then removes or replaces the access, those Pods still hold the key.
+ */
+export function lostKeyOf(access: AccessOutputs): WaitingAccount | undefined {
+  const { accountId, objects, retiredAccounts } = access;
+  const mayBeInSecret = accountId !== null && objects !== undefined && retiredAccounts === undefined;
+  return mayBeInSecret ? ownKeyOf(access) : undefined;
 }
 
 export function bucketsOf({ bucketId, additionalBuckets = [] }: AccessInputs): string[] {

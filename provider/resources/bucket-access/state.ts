@@ -53,7 +53,12 @@ export interface WaitingAccount extends WaitingKey {
    * The values with which this key was granted. Its revoke must send the same values, and those of the current account may
    * differ. They are stored as a Pulumi secret.
    */
-  readonly terms: Required<Pick<AccessOutputs, "parameters" | "policyActions" | "serviceAccount" | "issued">>;
+  readonly terms: Required<
+    Pick<AccessOutputs, "parameters" | "policyActions" | "serviceAccount" | "issued">
+  > & {
+    /** The access key ID, if it is not the account's ID. Releases up to 0.6.0 did not store it. */
+    readonly keyId?: string;
+  };
   /** This and the following field are absent in the state of release 0.4.0. */
   readonly additionalBuckets?: AdditionalBucketInput[];
   /**

@@ -75,7 +75,7 @@ function storeOfAccess(
   const recorded = storeOf(olds);
   // An adopted account has no record in any store.
   if (retainedAccount(olds) !== undefined) return recorded;
-  if (recorded !== undefined) return { ...recorded, issuedKey: issuedKeyOf(olds) };
+  if (recorded !== undefined) return { ...recorded, issuedKeys: issuedKeysOf(olds) };
   if (news === undefined) return undefined;
   const [before, after] = [olds, news].map(({ driver }) => storeSetting(driver, "endpoint"));
   if (olds.accountId === null || before === undefined || before === after) return storeOfGrant(ctx, news);
@@ -84,9 +84,16 @@ function storeOfAccess(
   return storeOf({ ...olds, __store: JSON.stringify({ address: before, principal: "" }) });
 }
 
-function issuedKeyOf({ granted, accountId }: AccessOutputs): string | undefined {
-  const { keyId } = keyIn(granted);
-  return keyId === "" || accountId === null || keyId === accountId ? undefined : `${keyId} ${accountId}`;
+function issuedKeysOf(access: AccessOutputs): string | undefined {
+  const waiting = (access.retiredAccounts ?? []).map(({ name, accountId }) => ({
+    accountId,
+    keyId: access.__waitingTerms?.[name]?.keyId ?? "",
+  }));
+  const pairs = [{ accountId: access.accountId, keyId: keyIn(access.granted).keyId }, ...waiting].flatMap(
+    ({ accountId, keyId }) =>
+      keyId === "" || accountId === null || keyId === accountId ? [] : `${keyId} ${accountId}`,
+  );
+  return nonEmpty(pairs.join());
 }
 
 /** A rotation must grant in the store of the account that it replaces. A first grant must use the bucket's store. */

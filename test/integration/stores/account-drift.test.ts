@@ -206,6 +206,20 @@ for (const name of STORE_NAMES) {
       await assertWorks(other);
     });
 
+    it("stops at a waiting key without a record, and names the step that ends it", async () => {
+      const stack = await deploy("waiting", { rotation: { trigger: 0, overlapHours: 1 } });
+      const old = accountOf(stack);
+      await stack.up({ rotation: { trigger: 1, overlapHours: 1 } });
+      await removeRecord(store, old);
+      const endOverlap = () => stack.up({ rotation: { trigger: 1, overlapHours: 0 } });
+      const step = await endOverlap().then(() => assert.fail("The update has dropped a valid key."), String);
+      assertCode(step, "RecordMissing", "repeat the command");
+      await followStep(store, name, step);
+      await endOverlap();
+      await assertDenied(old);
+      await assertWorks(accountOf(stack));
+    });
+
     it("reports a disabled account, and leaves it disabled", async () => {
       const stack = await deploy("disabled");
       await disable(store, accountOf(stack));

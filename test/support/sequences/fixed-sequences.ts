@@ -478,6 +478,17 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging add slot=b unprotected app; staging up-once
     staging change-bucket slot=b bucket=photos; staging up-failing-step at=1 of=access then=revert
     staging change-bucket slot=a bucket=photos; staging up-once`,
+  "a revert of the program when an imported state lacks the key of a claim's Pods": `minio minio
+    staging add-claim slot=a access=rw; staging up-once; staging rename-access slot=a; staging up-once
+    staging start-pods of=a kind=reloader; staging stall-pods; staging up-failing-rollout
+    staging restart-pods; staging import-state age=2`,
+  "a failed change of the key and the Secret, under a workload that names the former Secret": `minio minio
+    staging add slot=a app; staging toggle-restart of=a; staging up-once; staging start-pods of=a kind=sidecar
+    staging toggle-adopted-secret slot=a; staging change-mode slot=a mode=ro; staging up-failing-rollout retry`,
+  "the revert of a move whose unconfirmed grant went to a store without the bucket": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app; staging up-once
+    staging change-driver slot=a to=first copy; staging up-once; staging change-driver slot=a to=next
+    staging up-without-store store=second; staging destroy`,
 };
 
 /**
@@ -507,4 +518,7 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "an alias that is added only after the failed move to a parent": ["DataProtected"],
   "--replace of a renamed bucket that is not empty": ["DriverCallFailed"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
+  "a revert of the program when an imported state lacks the key of a claim's Pods": ["OldKeyHeld"],
+  "a failed change of the key and the Secret, under a workload that names the former Secret": ["OldKeyHeld"],
+  "the revert of a move whose unconfirmed grant went to a store without the bucket": ["GrantUnconfirmed"],
 };
