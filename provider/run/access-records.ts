@@ -9,6 +9,7 @@ import { belowStack } from "../util/type-token";
 import { containsUnknown } from "../util/values";
 import type { CurrentClass } from "./current-classes";
 import { identifyAccess, type DriverAccess } from "./resource-id";
+import type { StackState } from "./stack-state";
 import { isDeclared, type History, type Steps } from "./steps";
 
 /** The Secret from which Pods read a key. */
@@ -194,7 +195,10 @@ export class AccessRecords {
   /** By the component's URN below the stack. */
   readonly #secrets = new Map<string, ComponentSecret>();
 
-  constructor(private readonly steps: Steps) {}
+  constructor(
+    private readonly steps: Steps,
+    private readonly state: StackState,
+  ) {}
 
   /** The record of checked inputs or of a state entry in direct mode. */
   of(access: DriverAccess): AccessRecord {
@@ -229,12 +233,18 @@ export class AccessRecords {
     );
     if (moved !== undefined) return moved;
     // `--replace` can give a component an unrelated account. Its Secret stays, so that account is the successor.
-    const declared = this.#records.get(belowStack(component));
+    const declared = this.#ofComponent(belowStack(component));
     if (declared?.current === undefined) return record;
     // The revert of a failed rename also deletes a Secret entry, but the program declares the same Secret again.
     const deleted = this.deletedSecretOf(account);
     const keepsSecret = deleted === undefined || pathOf(deleted) === pathOf(declared.secret ?? { name: "" });
     return keepsSecret ? declared : record;
+  }
+
+  /** The record of the app component that has this URN in the program, or else has it as an alias. */
+  #ofComponent(urn: string): AccessRecord | undefined {
+    const renamed = () => [...this.state.declared].find(([, { aliases }]) => aliases.includes(urn))?.[0];
+    return this.#records.get(urn) ?? this.#records.get(renamed() ?? urn);
   }
 
   /** Records the Secret that an app component declares for its access. */

@@ -61,7 +61,7 @@ export class RunContext {
 
   // What the program declares and `diff` has planned, for the calls that do not receive it.
   readonly records = new ResourceRecords(this.steps, this.state);
-  readonly accesses = new AccessRecords(this.steps);
+  readonly accesses = new AccessRecords(this.steps, this.state);
   readonly restarts = new Restarts();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */

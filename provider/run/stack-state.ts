@@ -135,6 +135,7 @@ export interface StoredResource {
 
 /** A Secret that this package has written. */
 export interface StoredSecret extends ObjectReference {
+  readonly namespace: string;
   /** The URN of its component, below the stack. */
   readonly component: string;
   /** The program has no `secretName`. */

@@ -18,6 +18,9 @@ import { waitingKeysOf } from "../../keys/waiting-key";
 import { keyTimesOf } from "../../keys/key-times";
 import { ownersOf } from "../driver/store-record";
 import { withAliasAdvice } from "../../pulumi/reverted-rename";
+import { pathOf } from "../../kubernetes/object";
+import { findStoredSecret } from "../secret-target";
+import { belowStack } from "../../util/type-token";
 import { select } from "../../util/select";
 import { containsUnknown, plain } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
@@ -144,10 +147,19 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
   // A claim whose bucket this run has created cannot have an earlier key.
   const isNewBucket = ctx.records.bucketByName(inputs.driver, inputs.bucketName).createdBy !== undefined;
   if (inputs.objects !== undefined && isNewBucket) return;
+  const mayBeOldComponent = account.record.secret !== undefined && !isNewBucket;
+  // The component's Secret is in the state, but `check` has received no state for its access, as under `--replace`. After
+  // a rename, neither the account's name nor the Secret's annotation matches the program, so only that entry shows the key.
+  const stored =
+    mayBeOldComponent && entry === undefined
+      ? await findStoredSecret(ctx, belowStack(inputs.parent ?? ""))
+      : undefined;
   const findPeriod = async (secret: WorkloadSecret, live: LiveSecret) => {
     // After the import of a state from before the access was added, the state lacks the account. The Secret's annotations
     // still show that this component of this stack wrote a key.
-    const isOwn = isWrittenFor(account, live) && stackIdOf(live.object) === stackIdOfSeed(inputs.driver.seed);
+    const isOfComponent =
+      isWrittenFor(account, live) || (stored !== undefined && pathOf(stored) === pathOf(secret));
+    const isOwn = isOfComponent && stackIdOf(live.object) === stackIdOfSeed(inputs.driver.seed);
     // If `diff` has planned to delete the access first, the old account was revoked before this grant.
     const mayExist =
       (isOwn && entry === undefined) || (plan?.order !== "deleteFirst" && (await mayBeInState(ctx, inputs)));
@@ -156,9 +168,9 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
   // If the exported state has this account, the user has passed `--replace`, and the provider has not seen the old inputs.
   // The same update may have changed `secretName`, so the running Pods may use a Secret with another name. Given the
   // account, `permitReissue` searches the namespace for the Secret that this component wrote.
-  const mayBeForced =
-    account.record.secret !== undefined && !isNewBucket && (await mayBeInState(ctx, inputs));
-  await permitReissue(ctx, account, findPeriod, mayBeForced ? account : undefined).catch((error: unknown) =>
+  const mayBeForced = stored !== undefined || (mayBeOldComponent && (await mayBeInState(ctx, inputs)));
+  const earlier = { ...account, notes: stored && { secrets: [stored], unlisted: [] } };
+  await permitReissue(ctx, account, findPeriod, mayBeForced ? earlier : undefined).catch((error: unknown) =>
     withAliasAdvice(ctx, inputs.parent, error),
   );
 }

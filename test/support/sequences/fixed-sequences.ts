@@ -489,6 +489,15 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging declare-drivers; staging add slot=a unprotected app; staging up-once
     staging change-driver slot=a to=first copy; staging up-once; staging change-driver slot=a to=next
     staging up-without-store store=second; staging destroy`,
+  "a forced replacement of an access under Pods, in the update that renames its component": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain; staging rename slot=a alias
+    staging up-replace slot=a role=main`,
+  "a forced replacement of a renamed component's access that may revoke a held key": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain; staging rename slot=a alias
+    staging set-rotation of=a in-use=revoke; staging up-once; staging up-replace slot=a role=main`,
+  "a destroy that runs a program with another store": `minio minio
+    staging add slot=a delete=emptying; staging up; staging move-store; staging destroy run-program
+    staging destroy`,
 };
 
 /**
@@ -521,4 +530,5 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a revert of the program when an imported state lacks the key of a claim's Pods": ["OldKeyHeld"],
   "a failed change of the key and the Secret, under a workload that names the former Secret": ["OldKeyHeld"],
   "the revert of a move whose unconfirmed grant went to a store without the bucket": ["GrantUnconfirmed"],
+  "a forced replacement of an access under Pods, in the update that renames its component": ["OldKeyHeld"],
 };

@@ -108,6 +108,12 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: (run) => new Set(programsOf(run).map(({ store }) => store)).size > 1,
   },
 
+  "a destroy or a refresh runs a program that names another store": {
+    error: /\[WrongStore\]/,
+    applies: ({ command, stack }) =>
+      command.runProgram === true && stack.inForce.some(({ store }) => store !== stack.program.store),
+  },
+
   "a bucket is missing": {
     error: /\[(BucketMissing|BucketNotFound)\]|\[DriverCallFailed\] .*\n *\w+: NOT_FOUND/,
     applies: (run) =>
