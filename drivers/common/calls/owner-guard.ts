@@ -101,17 +101,18 @@ export class OwnerGuard {
   /**
    * Call before a delete (DATA-016). A caller without metadata passes, because it has no way to change the record.
    *
-   * @param deletesData - whether the delete would purge any data.
+   * @param hasData - whether the bucket has data. That retains an inherited bucket even if the delete would purge
+   * nothing, because the error of that delete would ask the user to remove the data.
    * @throws RetainedError
    */
   async requireDeletable(
     bucket: string,
     recorded: string | undefined,
-    deletesData: () => Promise<boolean>,
+    hasData: () => Promise<boolean>,
   ): Promise<void> {
     if (this.expected === undefined || recorded === undefined) return;
     // Removing the resource may be the revert of the update that added it.
-    if (recorded !== inheritedPolicy || (this.expected.protectData === true && (await deletesData())))
+    if (recorded !== inheritedPolicy || (this.expected.protectData === true && (await hasData())))
       throw new RetainedError(bucket, recorded);
   }
 

@@ -106,8 +106,8 @@ export class Deployments {
       if (database !== undefined) {
         const settings = deploymentSettings(role?.record?.parameters ?? new Map());
         const dropsTables = settings.dropsTables && !OwnerGuard.current().keepsObjects;
-        const deletesData = async () => dropsTables && !database.broken && (await this.#hasData(id));
-        await OwnerGuard.current().requireDeletable(id, role?.record?.policy, deletesData);
+        const hasData = async () => !database.broken && (await this.#hasData(id));
+        await OwnerGuard.current().requireDeletable(id, role?.record?.policy, hasData);
         await this.#requireUnused(session, id);
         // A database that never allowed connections is empty and cannot be inspected.
         const neverOpened = role?.record?.complete === false && !database.open;

@@ -407,7 +407,7 @@ export class Buckets {
     }
     const guard = OwnerGuard.current();
     const empties = emptiesOnDelete(tags) && !guard.keepsObjects;
-    await guard.requireDeletable(id, tags[TAG.policy], async () => empties && (await this.#hasObjects(id)));
+    await guard.requireDeletable(id, tags[TAG.policy], () => this.#hasObjects(id));
     const user = userIn(tags);
     if (!empties) {
       await this.#deleteEmpty(

@@ -137,6 +137,8 @@ describe("a retry, a revert and an older state [DATA-016]", function () {
         await remove(await update(state, owner("Retain")));
         const inputs = { ...owner("Delete"), ...acquire() };
         assert.match(await remove(await create(inputs)), /\[RetainedAtStore\] .*had data before/);
+        // Without emptyOnDelete, the user must not be asked to empty the bucket either.
+        assert.match(await remove(await create({ ...inputs, settings: undefined })), /\[RetainedAtStore\]/);
         await assertIntact();
         await remove(await update(await create(inputs), { ...inputs, protectData: false }));
         assert.equal(await exists(), false);

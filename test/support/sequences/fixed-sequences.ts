@@ -498,6 +498,10 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a destroy that runs a program with another store": `minio minio
     staging add slot=a delete=emptying; staging up; staging move-store; staging destroy run-program
     staging destroy`,
+  "the revert of a takeover whose settings were rejected": `minio minio
+    staging up; production admin-create bucket=photos configured
+    staging take-ownership slot=a setting=deny-delete bucket=photos from=owner delete=emptying
+    staging up skip-preview`,
 };
 
 /**

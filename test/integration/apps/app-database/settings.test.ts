@@ -237,6 +237,8 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     it("keeps the tables that an earlier resource retained", async () => {
       const name = await deploy();
       await stack.succeed([]);
+      await up(deleting);
+      assertCode(await stack.succeed([]), "RetainedAtStore", "protectData");
       await up(dropping);
       assertCode(await stack.succeed([], destroy), "RetainedAtStore", "protectData");
       assert.ok(await stack.exists(name));
