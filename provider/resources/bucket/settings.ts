@@ -6,12 +6,13 @@ import { AppliedSettings } from "../../contracts/extension/applied";
 import { toWire, withStoredValue } from "../../contracts/extension/convert";
 import { declaredFields, requiredCapabilities } from "../../contracts/extension/declared";
 import {
+  hasEffect,
   sameSetting,
   settingFields,
   type SettingField,
   type WireSettings,
 } from "../../contracts/extension/fields";
-import { describeRelease, settingsInForce } from "../../contracts/extension/in-force";
+import { describeRelease, settingsInForce, type LastingSetting } from "../../contracts/extension/in-force";
 import { settingTable } from "../../contracts/extension/setting-table";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
@@ -92,6 +93,7 @@ export async function updateSettingsAfter(
   const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
   const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
   if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
+  if (olds.bucketMissing === true && isOwned(olds)) await warnOfUndeclaredSettings(ctx, inputs, olds);
   if (removesObjectLock(ctx, olds, news) && (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock)
     throw irreversibleLock(olds);
   // A transfer turns emptyOnDelete off.
@@ -314,6 +316,39 @@ export function warnOfReleasedSettings(ctx: RunContext, olds: BucketOutputs): vo
   if (lasting.length === 0) return;
   const { stays, remedy } = describeRelease(lasting);
   ctx.log.warn("bucket", olds.bucketId, `is released and ${stays}. ${remedy}.`);
+}
+
+/**
+ * A restored bucket, or the original to which a Driver returns, can still have an expiry or public access that the program
+ * has removed since (DATA-013). An administrator may have set it instead, so it is only named.
+ */
+async function warnOfUndeclaredSettings(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds: BucketOutputs,
+): Promise<void> {
+  const declared = settingsInForce({}, inputs.parameters).map(({ field }) => field);
+  declared.push(...managedFields(olds), ...declaredFields(inputs.settings));
+  const found: LastingSetting[] = [];
+  for (const field of settingFields) {
+    const { lasting, parameter = field } = settingTable[field];
+    if (lasting === undefined || declared.includes(field) || declared.includes(parameter)) continue;
+    try {
+      const stored = await readStored(ctx, inputs, olds, [field]);
+      if (hasEffect(field, stored?.[field])) found.push({ field, path: `settings.${field}` });
+    } catch (error) {
+      if (!(error instanceof CosiError)) throw error;
+      // The store does not support the setting.
+      if (error.errorCode === "SettingRejected") continue;
+      ctx.log.warn("bucket", olds.name, `could not be checked for undeclared settings. ${errorText(error)}`);
+      break;
+    }
+  }
+  if (found.length === 0) return;
+  const text =
+    `has settings in this store that its resource does not declare. It ${describeRelease(found).stays}. ` +
+    "If that is not intended, remove them in the store.";
+  ctx.log.warn("bucket", olds.name, text);
 }
 
 /** Call before a delete: after a failed update, the store may still have `emptyOnDelete` on. */
