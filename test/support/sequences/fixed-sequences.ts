@@ -502,6 +502,16 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging up; production admin-create bucket=photos configured
     staging take-ownership slot=a setting=deny-delete bucket=photos from=owner delete=emptying
     staging up skip-preview`,
+  "the revert of an unconfirmed role together with s3.oidc": `minio minio
+    staging add slot=a app; staging up; staging use-role slot=a name=web
+    staging up-in-outage at=1 lost-reply then=revert`,
+  "the retry of an update that renames and replaces an unprotected bucket": `minio minio
+    staging add slot=a unprotected app delete=emptying; staging up-once
+    staging change-bucket slot=a bucket=logs; staging rename slot=a alias
+    staging up-without-pod-lists then=retry`,
+  "the return to a store whose bucket still has an expiry that the program has removed": `minio minio
+    staging add slot=b setting=expire-tmp access=ro; staging up; staging move-store copy=tags
+    staging unset slot=b; staging up-accepting-store; staging move-store; staging up; staging destroy`,
 };
 
 /**
@@ -532,7 +542,7 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "--replace of a renamed bucket that is not empty": ["DriverCallFailed"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],
   "a revert of the program when an imported state lacks the key of a claim's Pods": ["OldKeyHeld"],
-  "a failed change of the key and the Secret, under a workload that names the former Secret": ["OldKeyHeld"],
   "the revert of a move whose unconfirmed grant went to a store without the bucket": ["GrantUnconfirmed"],
   "a forced replacement of an access under Pods, in the update that renames its component": ["OldKeyHeld"],
+  "the revert of an unconfirmed role together with s3.oidc": ["GrantUnconfirmed"],
 };

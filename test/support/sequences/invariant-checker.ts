@@ -217,8 +217,9 @@ export class InvariantChecker {
     // The update also looks for the buckets that it removes in that store.
     const programs = [program, ...inForce.map((earlier) => ({ ...earlier, store: program.store }))];
     for (const address of this.observation.buckets.keys()) {
-      if (!this.creators.has(address) && declarationsFor(address, programs, state).length > 0)
-        accepted.add(address);
+      // In a store without tags, only the user can tell a copy from another stack's bucket.
+      const mayBeCopy = !this.creators.has(address) || this.stores[partsOf(address)[0]].backend === "plain";
+      if (mayBeCopy && declarationsFor(address, programs, state).length > 0) accepted.add(address);
     }
   }
 

@@ -198,13 +198,19 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
 }
 
 /** True if the table lets the run fail for Pods. Those that nothing moves get a waiting key. */
-export function mayFailForHolders({ keys, command, result: { output } }: Run): boolean {
+export function mayFailForHolders({ keys, command, stateAfter, result: { output } }: Run): boolean {
   if (keys === undefined || command.command !== "up") return false;
   const named = keys.holdersAfter.filter(({ application }) =>
     new RegExp(`error: .*${application}`).test(output),
   );
   if (output.includes("granting the same account again"))
     return named.length > 0 && command.replace !== undefined;
+  // The grant cannot know that the update will leave a workload on the former Secret, so it expects a rollout.
+  const secrets = stateAfter
+    .filter(({ urn }) => urn.includes(":Secret::"))
+    .map(({ outputs }) => `${String(outputs["namespace"])}/${String(outputs["name"])}`);
+  if (output.includes("use a former Secret") && named.some(({ secret }) => !secrets.includes(secret)))
+    return true;
   // A stuck rollout also counts if its Pods have the team's key, because no Pod shows which key it has read.
   return named.some(
     ({ login, isLeaving }) => isLeaving && (keys.replaced.includes(login) || isForeign(login)),

@@ -276,8 +276,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
   // A moved Driver does not change which bucket a resource stands for.
   const programs = stack.inForce.map((program) => ({
-    // An interrupted destroy that ran the program has applied its aliases to the state.
-    ...withReverseAliases(program, command.runProgram ? [stack.program] : []),
+    // A failed update, or an interrupted destroy that ran the program, has applied its aliases to the state.
+    ...withReverseAliases(program, [...stack.inForce, ...(command.runProgram ? [stack.program] : [])]),
     store: partsOf(address)[0],
   }));
   return declarationsFor(address, programs, stack.state).some((earlier) => {

@@ -33,6 +33,13 @@ const storeAdvice: readonly Advice[] = [
       });
     },
   },
+  {
+    says: /requires s3\.oidc\.issuer and s3\.oidc\.audience\. Correct the Driver and run pulumi up/,
+    async follow(user) {
+      await user.update({ ...user.session.program, keepsOidc: true });
+      return true;
+    },
+  },
 ];
 
 export const advice: readonly Advice[] = [...storeAdvice, ...nameAdvice, ...bucketAdvice, ...keyAdvice];

@@ -288,7 +288,7 @@ export const bucketAdvice: readonly Advice[] = [
     says: /(?:The setting was not applied\. .*|Declare the existing protection too,) or set protectData to false/,
     follow: (user) =>
       changeSubject(user, (bucket) => {
-        bucket.protectData = false;
+        if (bucket.settings.length > 0) bucket.protectData = false;
       }),
   },
   {
