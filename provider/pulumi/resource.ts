@@ -7,7 +7,7 @@ import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { checkInstallation } from "./project-installation";
 import { newProviderInput } from "./replaced-provider";
-import { registerWithoutTraces, requirePrivateFields, typeToken } from "./sdk-workarounds";
+import { registerWithoutTraces, requirePrivateFields, saveTraceSettings, typeToken } from "./sdk-workarounds";
 import { replacesOnChangesInput } from "./shown-changes";
 import { completeMockedOutputs } from "./test-mocks";
 import { dynamicPrefix, isAppAccessType } from "../util/type-token";
@@ -63,7 +63,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     const inputs = programInputs({ ...props, ...aliased }, ignoredInternally(opts ?? {}));
     checkInstallation(`${type} ${name}`);
     const token = `${dynamicPrefix}${module}:${type}`;
-    const { stackTraceLimit } = Error;
+    const restoreTraceSettings = saveTraceSettings();
     try {
       super(
         token,
@@ -79,7 +79,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         withInheritedAliases(token, name, opts ?? {}),
       );
     } finally {
-      Error.stackTraceLimit = stackTraceLimit;
+      restoreTraceSettings();
     }
     requirePrivateFields(this, opts?.parent !== undefined);
     constructed?.(this);

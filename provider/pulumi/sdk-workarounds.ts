@@ -143,16 +143,43 @@ export function dependingOnlyOn<T>(resource: pulumi.Resource, output: pulumi.Out
  * Makes the SDK's constructor register the resources of a class without stack traces. It captures four for each
  * property to diagnose promise leaks, which is most of a large program's time and memory.
  *
- * The constructor sets `__name` after it has run the transformations, so their errors keep their traces. The class
- * must restore `Error.stackTraceLimit` after `super()`.
+ * The SDK also stores one trace in each resource's state, which every checkpoint writes again. For a child of one of our
+ * components, that trace only adds this package's files to the component's own, so the child gets none. The SDK ignores
+ * the limit for this trace, but takes its frames from V8's formatter.
+ *
+ * The constructor sets `__protect` after the parent, and after it has run the transformations, so their errors keep their
+ * traces. The class must call {@link saveTraceSettings} before `super()`, and restore the settings afterwards.
  */
 export function registerWithoutTraces(prototype: pulumi.Resource): void {
-  Object.defineProperty(prototype, "__name", {
+  Object.defineProperty(prototype, "__protect", {
     set(this: pulumi.Resource, value: unknown) {
-      Object.defineProperty(this, "__name", { value, writable: true, enumerable: true, configurable: true });
-      if ((process.env["PULUMI_DEBUG_PROMISE_LEAKS"] ?? "") === "") Error.stackTraceLimit = 0;
+      Object.defineProperty(this, "__protect", {
+        value,
+        writable: true,
+        enumerable: true,
+        configurable: true,
+      });
+      if ((process.env["PULUMI_DEBUG_PROMISE_LEAKS"] ?? "") !== "") return;
+      Error.stackTraceLimit = 0;
+      if (isInOwnComponent(this)) Error.prepareStackTrace = String;
     },
   });
+}
+
+/** Returns a function that undoes the changes of {@link registerWithoutTraces}. */
+export function saveTraceSettings(): () => void {
+  const { stackTraceLimit } = Error;
+  const prepareStackTrace: unknown = Reflect.get(Error, "prepareStackTrace");
+  return () => Object.assign(Error, { stackTraceLimit, prepareStackTrace });
+}
+
+/** True if the nearest component above a resource is one of this package's. */
+function isInOwnComponent(resource: pulumi.Resource): boolean {
+  const parent = fieldsOf(resource).__parentResource;
+  if (parent === undefined) return false;
+  return pulumi.CustomResource.isInstance(parent)
+    ? isInOwnComponent(parent)
+    : typeToken(parent).startsWith("cosi:");
 }
 
 /** True in a unit test that has called `setMocks`. The SDK has no public accessor. */
@@ -260,7 +287,6 @@ function afterTransformations(resource: pulumi.Resource, check: () => void): voi
     configurable: true,
     set(name: unknown) {
       check();
-      // The assignment must still reach the setter of `registerWithoutTraces`.
       Reflect.deleteProperty(resource, "__name");
       Reflect.set(resource, "__name", name);
     },

@@ -55,6 +55,11 @@ describe("the SDK's stack traces", () => {
     assert.deepEqual([ours, new Theirs("child", { parent: ours })].map(isTraced), [false, true]);
   });
 
+  it("have their frames again after a child of our components", () => {
+    new Ours("child", { parent: new pulumi.ComponentResource("cosi:index:AppBucket", "photos") });
+    assert.ok(String(new Error().stack).includes(__filename));
+  });
+
   it("are kept under PULUMI_DEBUG_PROMISE_LEAKS", async () => {
     await withEnvironment({ PULUMI_DEBUG_PROMISE_LEAKS: "1" }, () => {
       assert.ok(isTraced(new Ours("ours")));
