@@ -12,6 +12,7 @@ export interface BenchArguments {
   /** File for the raw measurements. */
   readonly results: string;
   readonly profile: boolean;
+  readonly withoutClaims: boolean;
   readonly scenarios: readonly ScenarioName[];
 }
 
@@ -21,6 +22,7 @@ export const usage = `usage: npm run bench -- [options]
   --repeats R      runs per figure; the table has the medians (default: 1)
   --results FILE   file for the raw measurements (default: .setup/bench.json)
   --only LIST      scenarios, separated by commas (default: ${allScenarios.join(",")})
+  --without-claims skip the program of claims, which takes most of the time
   --yaml           the same as --only yaml
   --profile        profile one up of N AppBuckets by process and package instead`;
 
@@ -34,6 +36,7 @@ export function benchArguments(args: readonly string[]): BenchArguments {
       repeats: { type: "string", default: "1" },
       results: { type: "string", default: ".setup/bench.json" },
       only: { type: "string", default: allScenarios.join(",") },
+      "without-claims": { type: "boolean", default: false },
       yaml: { type: "boolean", default: false },
       profile: { type: "boolean", default: false },
     },
@@ -48,5 +51,12 @@ export function benchArguments(args: readonly string[]): BenchArguments {
     if (known === undefined) throw new Error(`--only ${name}: use any of ${allScenarios.join(", ")}`);
     return known;
   });
-  return { ...values, scenarios, n: count("n"), large: count("large"), repeats: count("repeats") };
+  return {
+    ...values,
+    scenarios,
+    withoutClaims: values["without-claims"],
+    n: count("n"),
+    large: count("large"),
+    repeats: count("repeats"),
+  };
 }

@@ -14,7 +14,15 @@ import { profileOf } from "./profile/profile";
 import { singleTableOf, tableOf, yamlTableOf } from "./report/table";
 import { toolBuilds } from "./report/tool-builds";
 
-async function main({ n, large, repeats, results, profile, scenarios }: BenchArguments): Promise<void> {
+async function main({
+  n,
+  large,
+  repeats,
+  results,
+  profile,
+  scenarios,
+  withoutClaims,
+}: BenchArguments): Promise<void> {
   if (profile) {
     console.log(`\n${await withServers((parts) => profileOf(parts, n))}\n\n${await toolBuilds()}`);
     return;
@@ -25,7 +33,9 @@ async function main({ n, large, repeats, results, profile, scenarios }: BenchArg
     const size = { plain: n, checkpoints: n, large, single: 1, yaml: n }[scenario];
     for (let run = 0; run < repeats; run++) {
       console.log(`${size} buckets, ${scenario}`);
-      samples.push(...(await withServers((parts) => measureScenario(parts, scenario, size))));
+      samples.push(
+        ...(await withServers((parts) => measureScenario(parts, scenario, size, { withoutClaims }))),
+      );
       fs.writeFileSync(results, JSON.stringify(samples));
     }
   }

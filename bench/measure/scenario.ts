@@ -34,10 +34,16 @@ export interface Sample extends Step {
 }
 
 /** Runs the programs one after the other on the same servers, each in a new stack of `n` buckets. */
-export async function measureScenario(parts: Parts, scenario: ScenarioName, n: number): Promise<Sample[]> {
+export async function measureScenario(
+  parts: Parts,
+  scenario: ScenarioName,
+  n: number,
+  { withoutClaims = false } = {},
+): Promise<Sample[]> {
   const { programs, commands, variables } = scenarios[scenario];
   const samples: Sample[] = [];
   for (const program of programs) {
+    if (withoutClaims && program === "claims") continue;
     const stack = await (program === "yaml" ? createYamlStack(n, parts) : createStack(program, parts));
     try {
       for (const command of commands) {

@@ -24,6 +24,7 @@ const requests = (sample: Sample): number =>
   Object.values(sample.requests).reduce((sum, count) => sum + count, 0);
 
 const figures: readonly Figure[] = [
+  { title: "`up` with checkpoints, CPU seconds", scenario: "checkpoints", value: cpu, mostOverFloor: 1.9 },
   { title: "`up`, seconds", scenario: "plain", value: seconds, leastRatio: 2.5, mostOverFloor: 1.5 },
   {
     title: "Unchanged preview, seconds",
@@ -36,7 +37,6 @@ const figures: readonly Figure[] = [
   { title: "`up` with checkpoints, seconds", scenario: "checkpoints", value: seconds, leastRatio: 3.5 },
   { title: "`up`, CPU seconds", scenario: "plain", value: cpu },
   { title: "Unchanged preview, CPU seconds", scenario: "plain", command: "preview", value: cpu },
-  { title: "`up` with checkpoints, CPU seconds", scenario: "checkpoints", value: cpu },
   { title: "API requests per bucket", scenario: "plain", value: (sample) => requests(sample) / sample.n },
   { title: "State per bucket, KB", scenario: "plain", value: ({ stateBytes, n }) => stateBytes / 1000 / n },
   { title: "Program memory in `up`, MB", scenario: "plain", value: memory, digits: 0 },
@@ -67,7 +67,9 @@ function rowOf(figure: Figure, samples: readonly Sample[]): string | undefined {
   const [overFloor = Infinity] = overFloors;
   const verdicts = [
     mostOverFloor === undefined ? [] : verdict(`≤ ${mostOverFloor} × floor`, overFloor <= mostOverFloor),
-    leastRatio === undefined ? [] : verdict(`claims ≥ ${leastRatio} ×`, (ratio ?? 0) >= leastRatio),
+    leastRatio === undefined || ratio === undefined
+      ? []
+      : verdict(`claims ≥ ${leastRatio} ×`, ratio >= leastRatio),
     most === undefined ? [] : verdict(`≤ ${most}`, apps <= most),
   ];
   const cells = [

@@ -41,6 +41,7 @@ describe("the benchmark table", () => {
     ].map((each) => ({ ...each, command: "preview" as const })),
     sample("checkpoints", "app-buckets", 10),
     sample("checkpoints", "claims", 30),
+    { ...sample("checkpoints", "floor", 5), cpuSeconds: 0.5 },
     sample("large", "app-buckets", 121),
   ]).split("\n");
 
@@ -48,9 +49,10 @@ describe("the benchmark table", () => {
     assert.deepEqual(
       rows.filter((row) => /[≥≤]/.test(row)),
       [
+        "| 10 | `up` with checkpoints, CPU seconds | 1.0 | 1.0 | 0.5 | – | 2.00 | – | 1.00 | ≤ 1.9 × floor: **missed** |",
         "| 10 | `up`, seconds | 10.0 | 30.0 | 4.0 | 2.0 | 2.50 | 5.00 | 3.00 | ≤ 1.5 × floor: **missed**; claims ≥ 2.5 ×: met |",
-        "| 10 | Unchanged preview, seconds | 6.0 | – | 4.0 | 3.0 | 1.50 | 2.00 | – | ≤ 1.5 × floor: met; claims ≥ 2.5 ×: **missed** |",
-        "| 10 | `up` with checkpoints, seconds | 10.0 | 30.0 | – | – | – | – | 3.00 | claims ≥ 3.5 ×: **missed** |",
+        "| 10 | Unchanged preview, seconds | 6.0 | – | 4.0 | 3.0 | 1.50 | 2.00 | – | ≤ 1.5 × floor: met |",
+        "| 10 | `up` with checkpoints, seconds | 10.0 | 30.0 | 5.0 | – | 2.00 | – | 3.00 | claims ≥ 3.5 ×: **missed** |",
         "| 10 | Program memory in `up`, MB | 1210 | – | – | – | – | – | – | ≤ 1200: **missed** |",
       ],
     );
