@@ -3,10 +3,10 @@ import type { KubernetesClient } from "../kubernetes/client";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { formerSecretsAnnotation } from "../kubernetes/names";
 import { pathOf } from "../kubernetes/object";
-import { resourceAnnotation } from "../kubernetes/ownership";
+import { ownerAnnotation, resourceAnnotation } from "../kubernetes/ownership";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { annotationOf, awaitsAdoption, isSecretOf, readSecret } from "./live-secret";
+import { annotationOf, awaitsAdoption, isSecretOf, readSecret, type LiveSecret } from "./live-secret";
 import { periodOfKey, type KeyPeriod, type KnownSecret } from "./periods";
 import { listSecretUsers, listUsedSecrets, type SecretUser } from "./secret-users";
 import type { Situation } from "./situation";
@@ -73,8 +73,12 @@ export async function listUsersOfSecrets(
   const recorded = annotationOf(current.live, formerSecretsAnnotation);
   const listed = secrets.map(({ secret }) => secret);
   const denied: WorkloadSecret[] = [];
+  const isStillOwn = (live: LiveSecret) => {
+    const matches = (name: string) => annotationOf(live, name) === annotationOf(current.live, name);
+    return matches(ownerAnnotation) && (matches(resourceAnnotation) || isSecretOf(account, live));
+  };
   for (const secret of ctx.accesses.formerSecretsOf(account, listed, recorded)) {
-    const former = await readFormerSecret(client, secret).catch(unlessForbidden);
+    const former = await readFormerSecret(client, secret, isStillOwn).catch(unlessForbidden);
     if (former === undefined) denied.push(secret);
     else if (former.pods.length > 0) secrets.push(former);
   }
@@ -122,10 +126,24 @@ export function readUnlessForbidden(client: KubernetesClient, secret: WorkloadSe
   return readSecret(client, secret).catch(unlessForbidden);
 }
 
-async function readFormerSecret(client: KubernetesClient, secret: WorkloadSecret): Promise<UsedSecret> {
+/**
+ * A former Secret that names a component as its writer has usually been taken over, and its Pods hold that component's
+ * keys. But if the update that moved the Secret has failed, the writer is still the access's own component.
+ */
+async function readFormerSecret(
+  client: KubernetesClient,
+  secret: WorkloadSecret,
+  isStillOwn?: (live: LiveSecret) => boolean,
+): Promise<UsedSecret> {
   const live = await readSecret(client, secret);
-  const isTaken = annotationOf(live, resourceAnnotation) !== undefined;
-  return { secret, role: "former", live, pods: isTaken ? [] : await listSecretUsers(client, secret) };
+  const hasWriter = live !== undefined && annotationOf(live, resourceAnnotation) !== undefined;
+  if (hasWriter && isStillOwn?.(live) !== true) return { secret, role: "former", live, pods: [] };
+  return {
+    secret,
+    role: hasWriter ? "outgoing" : "former",
+    live,
+    pods: await listSecretUsers(client, secret),
+  };
 }
 
 /**

@@ -49,7 +49,7 @@ export interface KnownSecret {
    * - `former`: an earlier update has deleted the Secret, or has released it to its other users.
    */
   readonly role: "current" | "outgoing" | "former";
-  /** Absent if the Secret does not exist. A rotation does not read an outgoing Secret. */
+  /** Absent if the Secret does not exist. The period of an outgoing Secret does not depend on it. */
   readonly live?: LiveSecret | undefined;
 }
 

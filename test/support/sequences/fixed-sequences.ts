@@ -512,6 +512,10 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the return to a store whose bucket still has an expiry that the program has removed": `minio minio
     staging add slot=b setting=expire-tmp access=ro; staging up; staging move-store copy=tags
     staging unset slot=b; staging up-accepting-store; staging move-store; staging up; staging destroy`,
+  "the retry of a Secret's move during a stuck rollout": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=reloader stalls
+    staging change-trigger of=a; staging up; staging toggle-adopted-secret slot=a
+    staging up-failing-step at=1 of=workload then=retry`,
 };
 
 /**

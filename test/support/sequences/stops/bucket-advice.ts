@@ -1,4 +1,6 @@
 // Advice about buckets and their settings.
+import { stringAt } from "../../../../provider/kubernetes/fields";
+import { decodeState } from "../../../../provider/pulumi/state-properties";
 import {
   accessesOf,
   bucketIn,
@@ -50,7 +52,13 @@ async function updateFirst(user: Follower, change: (bucket: BucketSpec) => void)
   const declarations = earlierDeclarations(user, bucketNameIn(user.stop.error));
   const isBeforeChange = ({ bucket }: (typeof declarations)[number]) =>
     wanted.buckets.some((later) => continues(later, bucket) && changesIdentity(bucket, later));
-  const earlier = declarations.find(isBeforeChange) ?? declarations.at(-1);
+  // A rejected move of a claim is among the programs in force, but the claim is still in its first namespace.
+  const entry = model.state.find(({ outputs }) => outputs["name"] === bucketNameIn(user.stop.error));
+  const namespace = stringAt(decodeState(entry?.outputs ?? {}), "objects", "claim", "namespace");
+  const applied = declarations.filter(
+    ({ bucket }) => namespace === null || namespace.endsWith("-other") === Boolean(bucket.usesOtherNamespace),
+  );
+  const earlier = applied.find(isBeforeChange) ?? declarations.at(-1);
   if (earlier === undefined) return false;
   const first = withReverseAliases(earlier.program, [...model.inForce, wanted]);
   for (const bucket of first.buckets) if (bucket.slot === earlier.bucket.slot) change(bucket);
