@@ -14,6 +14,7 @@ import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { usePodCluster } from "../../../support/apps/pods/pod-cluster";
 import { RunningApp } from "../../../support/apps/pods/running-app";
 import { startReloader } from "../../../support/apps/pods/reloader";
+import { runProgram } from "../../../support/packaging/installed-package";
 import { ctx } from "../../../support/run";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
@@ -174,6 +175,28 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
 
     for (const name of names) await restart(name);
     await app.assertUndisturbed(await applyPlan());
+    await app.assertMovedFrom(old);
+  });
+
+  it("fail status once a trigger has revoked their key, until they have restarted", async () => {
+    const { environment, folder: cwd, variables } = app.stack;
+    const cli = join(__dirname, "../../../../dist/cli/main.js");
+    const status = () =>
+      runProgram(process.execPath, [cli, "status"], { cwd, env: { ...environment.env, ...variables } });
+    await app.up(appBucket("rotation: { trigger: 1 }"));
+    await apply(manifest("outside"));
+    await app.watch(["outside"]);
+    const old = await app.secret();
+
+    await app.up(appBucket("rotation: { trigger: 2, waitSeconds: 1 }"));
+    assert.deepEqual([app.running()[0]?.key, await app.isValid(old)], [old["AWS_ACCESS_KEY_ID"], false]);
+    const { code, text } = await status();
+    assert.equal(code, 1, text);
+    assert.match(text, /outside still has a key that was revoked or replaced\. Restart it/);
+
+    await restart("outside");
+    await until("status to pass", async () => (await status()).code === 0);
+    await app.untilRunning("the old Pod's exit", (pods) => pods.length === 1);
     await app.assertMovedFrom(old);
   });
 
