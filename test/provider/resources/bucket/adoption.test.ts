@@ -103,7 +103,7 @@ describe("adopting a bucket through the bundled driver, on a fake store", () => 
     stored()?.keys.push("data");
     const owned = await create("ours", taking("none"));
     assert.equal(stored()?.tags?.["cosi-empty-on-delete"], "false");
-    await assert.rejects(destroy(owned), /not empty/);
+    assertCode(await destroy(owned), "RetainedAtStore", "had data before");
     assert.deepEqual(stored()?.keys, ["data"]);
   });
 
