@@ -2,7 +2,7 @@ import { contractTerms } from "../../contracts/registry";
 import { storeScope } from "../../driver/call/store-scope";
 import type { DriverReference } from "../../driver/reference";
 import type { ResolvedDriver } from "../../run/drivers";
-import { containsUnknown, isRecord } from "../../util/values";
+import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import { isBundledPostgresDriver } from "../deployment/identity";
 
 /** What users call the resource's data. Beside Kubernetes, "deployment" would read as a workload. */
@@ -20,15 +20,27 @@ export function describeStore(
   { driver, plainEndpoint = false }: { readonly driver: DriverReference; readonly plainEndpoint?: boolean },
   current: ResolvedDriver = driver,
 ): string {
-  const { driverName, s3, postgres, environment, secretCommand } = driver;
+  const { driverName, s3, postgres } = driver;
   const scope = storeScope.getStore();
-  const endpointOf = (settings: ResolvedDriver) => settings.s3?.endpoint ?? settings.postgres?.host;
-  if (scope?.reported !== undefined && endpointOf(current) !== endpointOf(driver))
+  if (scope?.reported !== undefined && hasOtherAddress(driver, current))
     return `the Driver's new endpoint (driver ${driverName})`;
   const mayBeSecret =
-    environment !== undefined || secretCommand === true || ((s3 ?? postgres) !== undefined && !plainEndpoint);
+    [driver, current].some(
+      ({ environment, secretCommand }) => environment !== undefined || secretCommand === true,
+    ) ||
+    ((s3 ?? postgres) !== undefined && !plainEndpoint);
   const address = mayBeSecret ? undefined : addressOf(scope?.reported ?? scope?.expected?.identity);
   return address === undefined ? `driver ${driverName}` : `${address} (driver ${driverName})`;
+}
+
+/** True if the program gives a bundled driver another address for its store than the state has. */
+export function hasOtherAddress(stored: ResolvedDriver, current: ResolvedDriver): boolean {
+  const partsOf = ({ s3, postgres, environment = {} }: ResolvedDriver) => [
+    s3?.service ?? s3?.endpoint ?? environment["S3_DRIVER_S3_ENDPOINT"],
+    postgres?.service ?? postgres?.host ?? environment["PGHOST"],
+    postgres?.port ?? environment["PGPORT"],
+  ];
+  return !sameValue(partsOf(stored), partsOf(current));
 }
 
 /** Names a store by the Driver's `s3` address, unless that may be a secret. Works in a preview. */

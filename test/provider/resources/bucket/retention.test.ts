@@ -216,6 +216,21 @@ describe("data retention of a Bucket", () => {
       ]);
     });
 
+    it("without an address that the same update moves into a secret [DATA-006]", () => {
+      const driver = driverReference(fake.fake.endpoint);
+      const owners = { owners: [], buckets: [], account: false };
+      const scope = {
+        expected: undefined,
+        owners,
+        ownersAreComplete: true,
+        reported: JSON.stringify({ address }),
+      };
+      const names = [{}, { environment: { ENDPOINT: address } }, { secretCommand: true }].map((change) =>
+        storeScope.run(scope, () => describeStore({ driver }, { ...driver, ...change })),
+      );
+      assert.deepEqual(names, [store, "driver fake.example.com", "driver fake.example.com"]);
+    });
+
     it("without an address that may be secret [DATA-006]", async () => {
       const s3 = { endpoint: address };
       for (const driver of [{ s3 }, { environment: { ENDPOINT: address } }, { secretCommand: true }]) {
