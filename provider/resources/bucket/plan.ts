@@ -38,7 +38,7 @@ import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
-import { warnOfClassPolicy, warnOfSharedId } from "./retention";
+import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
 import { identifyBucket } from "../../run/resource-id";
 import { isNew, type DiffStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
@@ -123,6 +123,7 @@ export function check(
     former ??
     computeBucketName(inputs);
   keepOriginOfName(olds, inputs, news.name);
+  warnOfKeptName(ctx, news, inputs, former);
   if (history.options.nameIsSecret === true && olds.name !== inputs.name) {
     const property = news.name === undefined ? existingId : nameInput;
     warnOfPlainId(ctx, object, news.logicalName, property);

@@ -1,5 +1,6 @@
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
+import { nameInputOf } from "../../util/type-token";
 import { isUnknown } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
 import { formerName } from "../deployment/identity";
@@ -42,6 +43,29 @@ export function warnOfClassPolicy(
     name,
     `keeps ${input} "${kept}", although its class now has "${wanted}". Editing a class does not change existing ` +
       `${object}s. To apply the new policy, ${next}.`,
+  );
+}
+
+/**
+ * Warns if the program has removed the explicit name that replaced a generated one. Removing a name keeps it, so a user
+ * who has reverted that change would not notice that the workloads stay on the newer bucket.
+ */
+export function warnOfKeptName(
+  ctx: RunContext,
+  news: BucketInputs,
+  { name, nameComputed, deletionPolicy }: BucketInputs,
+  former: string | undefined,
+): void {
+  if (news.name !== undefined || nameComputed !== false) return;
+  if (name === undefined || former === undefined || former === name) return;
+  const { object } = contractTerms(news.driver);
+  const input = nameInputOf(news.parent);
+  ctx.log.warn(
+    object,
+    name,
+    `stays in use, because removing ${input} keeps the name. To return to the retained ${object} that it replaced, ` +
+      (deletionPolicy === "Delete" ? 'apply deletionPolicy "Retain" and then ' : "") +
+      `set ${input}: "${former}". To stay without this warning, set ${input} to "${name}".`,
   );
 }
 

@@ -53,7 +53,10 @@ export function formerNamesAfter(stored: BucketInputs, news: BucketInputs): Buck
   const names = { ...stored.__formerNames };
   // Under `Delete` too: if the update fails before the delete, its revert must keep the bucket.
   if (name !== undefined && nameComputed === true) names[keyOf(stored)] = name;
-  if (news.existingBucketId === undefined) Reflect.deleteProperty(names, keyOf(news));
+  // The replacement returns to the former bucket of its inputs, unless the program names another one.
+  const namesAnother = news.name !== undefined && news.name !== names[keyOf(news)];
+  const staysRetained = namesAnother && stored.deletionPolicy === "Retain";
+  if (news.existingBucketId === undefined && !staysRetained) Reflect.deleteProperty(names, keyOf(news));
   return Object.keys(names).length === 0 ? undefined : names;
 }
 
