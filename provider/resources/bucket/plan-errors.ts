@@ -63,6 +63,14 @@ export function dataProtectedMessage(
   );
 }
 
+export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonly string[]): string {
+  return (
+    `${replacement(olds, replaces)}, while its Driver changes the store's address. That would delete the data at the new ` +
+    "address, although protectData was turned off at the old one. Run pulumi up with only the Driver's change, " +
+    "then make the other change."
+  );
+}
+
 function retentionAdvice(
   { driver, objects, bucketClassName, lostClaim = null }: StoredBucket,
   isSameName: boolean,

@@ -7,7 +7,13 @@ import { CosiError } from "../../util/errors";
 import { belowStack } from "../../util/type-token";
 import { isBundledS3Driver } from "../driver/capabilities";
 import { modelNamed } from "../model-registry";
-import { byOption, dataProtectedMessage, lateRetainMessage, nameInUseMessage } from "./plan-errors";
+import {
+  byOption,
+  dataProtectedMessage,
+  lateRetainMessage,
+  nameInUseMessage,
+  replacedWhileMovingMessage,
+} from "./plan-errors";
 import { policyInput, warnOfEmptyReplacement, warnOfRetainInProgram } from "./retention";
 import {
   isOwned,
@@ -16,6 +22,7 @@ import {
   type BucketOutputs,
   type StoredBucket,
 } from "./state";
+import { hasOtherAddress } from "./store-name";
 
 /**
  * Rejects a replacement that would delete protected data or request the name of a retained bucket.
@@ -48,6 +55,10 @@ export function planReplacement(
   const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
   if (decision.action === "reject")
     throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, isSameName));
+  // The delete would reach the copy in the new store. A revert would then be another replacement, and delete the original.
+  const isMoving = bucketId !== null && hasOtherAddress(olds.driver, ctx.drivers.current(olds.driver));
+  if (losesData && isSameName && isMoving)
+    throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, replaces));
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
     if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));

@@ -516,6 +516,17 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging up-once; staging start-pods of=a kind=reloader stalls
     staging change-trigger of=a; staging up; staging toggle-adopted-secret slot=a
     staging up-failing-step at=1 of=workload then=retry`,
+  "a move of the store that also replaces an unprotected claim, and its revert": `minio minio
+    staging add-claim slot=a unprotected bucket=photos delete=emptying; staging add-claim slot=b access=rw
+    staging up; staging move-store copy=tags; staging move-claim slot=a; staging wrap slot=a alias
+    staging up-failing-step at=3 of=secret then=revert`,
+  "a move of the store that also replaces an unprotected bucket under the same name": `minio minio
+    staging add slot=a access=rw unprotected bucket=photos delete=emptying; staging up
+    staging move-store copy=tags; staging change-parameter slot=a parameter=unversioned; staging up`,
+  "the revert of an explicit name, after the generated bucket has left the state": `minio minio
+    staging add slot=a delete; staging add slot=b access=ro unprotected; staging up
+    staging change-bucket slot=b bucket=photos; staging toggle-policy slot=b; staging remove slot=a
+    staging up-twice`,
 };
 
 /**
@@ -549,4 +560,5 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "the revert of a move whose unconfirmed grant went to a store without the bucket": ["GrantUnconfirmed"],
   "a forced replacement of an access under Pods, in the update that renames its component": ["OldKeyHeld"],
   "the revert of an unconfirmed role together with s3.oidc": ["GrantUnconfirmed"],
+  "a move of the store that also replaces an unprotected claim, and its revert": ["ForeignObject"],
 };

@@ -289,6 +289,13 @@ const reasons: Readonly<Record<string, Reason>> = {
       ),
   },
 
+  "a replacement would delete data in another store than the state records": {
+    error: /\[DataProtected\] .*changes the store's address/,
+    applies: (run) =>
+      programsOf(run).some(({ store }) => store !== run.stack.program.store) &&
+      replaced(run).some(([bucket]) => bucket.policy === "Delete"),
+  },
+
   "a replacement needs the name of a retained bucket": {
     error: /\[BucketNameInUse\]/,
     applies: (run) =>

@@ -46,7 +46,10 @@ function adopt(bucket: BucketSpec, id: string): void {
 }
 
 /** Applies a change to the program that declared the bucket, in an update of its own. Then returns to the present one. */
-async function updateFirst(user: Follower, change: (bucket: BucketSpec) => void): Promise<boolean> {
+async function updateFirst(
+  user: Follower,
+  change: (bucket: BucketSpec, program: Program) => void,
+): Promise<boolean> {
   const { model } = user.session;
   const wanted = structuredClone(model.program);
   const declarations = earlierDeclarations(user, bucketNameIn(user.stop.error));
@@ -61,10 +64,10 @@ async function updateFirst(user: Follower, change: (bucket: BucketSpec) => void)
   const earlier = applied.find(isBeforeChange) ?? declarations.at(-1);
   if (earlier === undefined) return false;
   const first = withReverseAliases(earlier.program, [...model.inForce, wanted]);
-  for (const bucket of first.buckets) if (bucket.slot === earlier.bucket.slot) change(bucket);
+  for (const bucket of first.buckets) if (bucket.slot === earlier.bucket.slot) change(bucket, first);
   await user.update({ ...first, renames: wanted.renames });
   const later = withReverseAliases(wanted, [first]);
-  for (const bucket of later.buckets) if (continues(bucket, earlier.bucket)) change(bucket);
+  for (const bucket of later.buckets) if (continues(bucket, earlier.bucket)) change(bucket, later);
   model.program = later;
   return true;
 }
@@ -100,6 +103,15 @@ export const bucketAdvice: readonly Advice[] = [
       updateFirst(user, (bucket) => {
         bucket.policy = "Retain";
       }),
+  },
+  {
+    says: /Run pulumi up with only the Driver's change, then make the other change/,
+    follow(user) {
+      const { store } = user.session.program;
+      return updateFirst(user, (_, program) => {
+        program.store = store;
+      });
+    },
   },
   {
     says: /To start with an empty bucket, run `(?:PULUMI_COSI_ACCEPT_STORE=(\S+) )?pulumi up --replace '([^']+)'`/,
