@@ -40,6 +40,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
 
   async apps(release, fixtures) {
     const sandbox = await startSandbox(release, "apps", "minio");
+    await query(sandbox.databases.server, "CREATE ROLE certified LOGIN SUPERUSER");
     const otherStack = await startS3Driver(release, sandbox.store.environment);
     await otherStack.create("taken");
     await otherStack.stop();

@@ -89,7 +89,9 @@ function plainS3() {
       accountId: "plain",
       accessKeyId: env.PLAIN_ACCESS_KEY_ID,
       accessSecretKey: env.PLAIN_SECRET_ACCESS_KEY,
+      waitForPods: true,
     },
+    rotation: { waitSeconds: 60 },
   });
   deploy("hosted", hosted);
 }
@@ -153,6 +155,31 @@ function typedPostgres() {
   new cosi.AppDatabaseAccess("importer", { database: invoices, namespace: "stores", rotation });
 }
 
+// Self-signed for the role "certified". Only the sandbox's server trusts it.
+const clientCertificate = `-----BEGIN CERTIFICATE-----
+MIIBPjCB8aADAgECAhR3+MOKjdUVdrHID6qrG9XvoFdlkDAFBgMrZXAwFDESMBAG
+A1UEAwwJY2VydGlmaWVkMCAXDTI3MDEwMjAyNDcwN1oYDzIxMjYxMjA5MDI0NzA3
+WjAUMRIwEAYDVQQDDAljZXJ0aWZpZWQwKjAFBgMrZXADIQDB0AC/6o0miFwDzR4B
+bQuL4IWz7LLgGULqK5fsjdZxPqNTMFEwHQYDVR0OBBYEFFnwEH7U6STbXS88gcBY
+2/sDcB9sMB8GA1UdIwQYMBaAFFnwEH7U6STbXS88gcBY2/sDcB9sMA8GA1UdEwEB
+/wQFMAMBAf8wBQYDK2VwA0EA7aMtneuJqibl5VEPZB+o10g6K2TerSSnQHZljG4l
+u4bWl309bLjFCl11AzeyBsr07zoqhZtB/nFJHvCEfBNIBw==
+-----END CERTIFICATE-----
+`;
+const clientKey = `-----BEGIN PRIVATE KEY-----
+MC4CAQAwBQYDK2VwBCIEIDzWQm4aCs+eFaeR6eJ9k7TPoykRjgTZ2Nh1s4BEXfAS
+-----END PRIVATE KEY-----
+`;
+
+function certifiedAdministrator() {
+  const login = { user: "certified", clientCertificate, clientKey };
+  const client = { clientHost: "db.example.com", clientPort: 5432 };
+  const server = new cosi.Driver("certified", {
+    postgres: { host: env.PGHOST, port: Number(env.PGPORT), sslMode: "require", ...login, ...client },
+  });
+  new cosi.AppDatabase("payments", { ...app, driver: server });
+}
+
 function services() {
   const [minio, database] = ["minio", "postgres"].map((name) => ({ namespace: "kube-public", name }));
   const store = new cosi.Driver("cluster-store", {
@@ -192,6 +219,7 @@ plainS3();
 waitingKeys();
 recordedPolicies();
 typedPostgres();
+certifiedAdministrator();
 services();
 adoptedSecret();
 notifications();

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import { startLocalPostgres, type LocalPostgres } from "../../../tools/local/postgres";
+import { CertificateAuthority } from "../../support/certificate-authority";
 import { PostgresContents, query } from "../../support/drivers/postgres-query";
 
 /** The DDL statements that a server has run, in order. The embedded server comes without pg_dumpall. */
@@ -14,8 +15,15 @@ export class DatabaseServer {
     readonly identity: Readonly<Record<string, string>>,
   ) {}
 
-  static async start(): Promise<DatabaseServer> {
-    const server = await startLocalPostgres({ settings: { log_statement: "ddl", log_line_prefix: "[%d] " } });
+  /** @param clientCertificate Turns TLS on, and lets the role `certified` log in with this self-signed certificate. */
+  static async start(clientCertificate?: string): Promise<DatabaseServer> {
+    const server = await startLocalPostgres({
+      settings: { log_statement: "ddl", log_line_prefix: "[%d] " },
+      ...(clientCertificate !== undefined && {
+        tls: new CertificateAuthority().issue(["127.0.0.1"]),
+        clientCertificates: { ca: clientCertificate, user: "certified" },
+      }),
+    });
     const sql = "SELECT system_identifier::text AS id FROM pg_control_system()";
     const [{ id }] = (await query(server, sql)) as [{ id: string }];
     const identity = {

@@ -56,7 +56,7 @@ export class Sandbox {
 
   /**
    * If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. If a Driver has a
-   * `service`, the servers are also behind Services.
+   * `service`, the servers are also behind Services. PostgreSQL trusts the program's `clientCertificate`.
    */
   static async start(
     checkout: Checkout,
@@ -71,7 +71,7 @@ export class Sandbox {
       if (shared === undefined) await cluster.stop();
       throw error;
     });
-    const databases = await DatabaseServer.start();
+    const databases = await DatabaseServer.start(/clientCertificate = `([^`]+)`/.exec(program)?.[1]);
     const kubelet = program.includes("service: {")
       ? await startServices(cluster, store, databases)
       : undefined;
