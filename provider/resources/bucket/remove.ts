@@ -55,7 +55,7 @@ export async function remove(
   const entry = identifyBucket(outputs).id;
   if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) {
     await release(ctx, outputs);
-    warnOfReleasedSettings(ctx, outputs);
+    warnOfReleasedSettings(ctx, outputs, step);
     return;
   }
   const lifecycle = lifecycleOf(ctx, outputs);
@@ -80,7 +80,7 @@ export async function remove(
   }
   const presence = decision.action === "retain" ? await release(ctx, outputs) : undefined;
   await lifecycle?.deleted(plan);
-  if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs);
+  if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs, step);
   if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
   reportRetained(
     ctx,

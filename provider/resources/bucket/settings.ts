@@ -18,6 +18,7 @@ import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
+import type { DeleteStep } from "../../run/steps";
 import type { BucketSetting } from "../../run/setting-writers";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
@@ -298,8 +299,15 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
   return { ...result, outs: { ...outputs, __managedSettings: pending } };
 }
 
-/** Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them. */
-export function warnOfReleasedSettings(ctx: RunContext, olds: BucketOutputs): void {
+/**
+ * Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them.
+ * A replacement that is not created yet does not count: if its create fails, no later run knows of the settings.
+ */
+export function warnOfReleasedSettings(
+  ctx: RunContext,
+  olds: BucketOutputs,
+  { removal }: Pick<DeleteStep, "removal">,
+): void {
   if (olds.bucketId === null) return;
   const unwritten: readonly string[] = settingFields.filter((field) => !managedFields(olds).includes(field));
   const declared = settingsInForce(olds.settings, olds.existingBucketId === undefined ? olds.parameters : {});
@@ -309,13 +317,16 @@ export function warnOfReleasedSettings(ctx: RunContext, olds: BucketOutputs): vo
       (field) => settingTable[field].lasting !== undefined && !declaredFields(olds.settings).includes(field),
     )
     .map((field) => ({ field, path: `settings.${field}` }));
-  const lasting = [...declared, ...pending].filter(
-    ({ field }) =>
-      !unwritten.includes(field) && ctx.settingWriters.declaredBy(settingOf(olds, field)) === undefined,
+  const lasting = [...declared, ...pending].filter(({ field }) => !unwritten.includes(field));
+  const undeclared = lasting.filter(
+    ({ field }) => ctx.settingWriters.declaredBy(settingOf(olds, field)) === undefined,
   );
-  if (lasting.length === 0) return;
-  const { stays, remedy } = describeRelease(lasting);
-  ctx.log.warn("bucket", olds.bucketId, `is released and ${stays}. ${remedy}.`);
+  const named = removal === "deleteFirst" ? lasting : undeclared;
+  if (named.length === 0) return;
+  const { stays, remedy } = describeRelease(named);
+  const next =
+    undeclared.length > 0 ? remedy : "If this update succeeds, the program still manages those settings";
+  ctx.log.warn("bucket", olds.bucketId, `is released and ${stays}. ${next}.`);
 }
 
 /**
