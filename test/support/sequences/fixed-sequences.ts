@@ -527,6 +527,14 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a delete; staging add slot=b access=ro unprotected; staging up
     staging change-bucket slot=b bucket=photos; staging toggle-policy slot=b; staging remove slot=a
     staging up-twice`,
+  "the failed adoption of the stack's own bucket with an expiry, and a destroy": `minio minio
+    staging declare-drivers; staging add slot=a setting=expire-tmp unprotected delete=emptying
+    staging up-once; staging change-driver slot=a to=first copy; staging up-in-outage at=1 then=edit
+    staging destroy-after-loss of=cluster`,
+  "a failed update that gives up a key in a lost store, and a destroy": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app bucket=photos delete=emptying; staging up-once
+    staging change-driver slot=a to=next; staging up-in-outage at=1 lost-reply then=edit
+    staging change-driver slot=a to=first; staging up-without-store store=first; staging destroy`,
 };
 
 /**
@@ -561,4 +569,5 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a forced replacement of an access under Pods, in the update that renames its component": ["OldKeyHeld"],
   "the revert of an unconfirmed role together with s3.oidc": ["GrantUnconfirmed"],
   "a move of the store that also replaces an unprotected claim, and its revert": ["ForeignObject"],
+  "a failed update that gives up a key in a lost store, and a destroy": ["DriverCallFailed"],
 };

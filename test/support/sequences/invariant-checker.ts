@@ -19,6 +19,7 @@ import {
   isAccountOf,
   isConclusive,
   isFullUpdate,
+  isLeftInGoneStore,
   isReported,
   wasLost,
   type Address,
@@ -148,8 +149,10 @@ export class InvariantChecker {
     recordPolicies(run);
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
+      // If the run fails after it has given up an account in a lost store, the Secret can still have that key.
       const isAbandoned =
-        isReported(run, account) && !keyLocations.some(({ key }) => key.account === account);
+        isLeftInGoneStore(run, partsOf(account)[1]) ||
+        (isReported(run, account) && !keyLocations.some(({ key }) => key.account === account));
       const isLeftByMove = result.output.includes(
         `has moved, and the keys of account ${partsOf(account)[1]} `,
       );
