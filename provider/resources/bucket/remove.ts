@@ -28,7 +28,7 @@ import { recordPolicy } from "./recorded-policy";
 import { policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
 import { ownedBucket, type BucketHistory, type BucketInputs, type BucketOutputs } from "./state";
-import { dataNoun, describeStore } from "./store-name";
+import { dataNoun, describeStore, hasOtherAddress, storeAddress } from "./store-name";
 
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
 export async function remove(
@@ -216,6 +216,12 @@ async function deleteInBackend(
   }
   await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
   await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
+  const { driver } = outputs;
+  if (!hasOtherAddress(driver, ctx.drivers.current(driver))) return;
+  const text =
+    `the delete went to the Driver's new address. If that was a copy, ${storeAddress(outputs) ?? "the former store"} ` +
+    "still has the original, with its data and its settings.";
+  ctx.log.warn(dataNoun(driver), bucket.bucketId, text);
 }
 
 /** Revokes the account of a retained bucket, if it has one. */

@@ -535,6 +535,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging declare-drivers; staging add slot=a unprotected app bucket=photos delete=emptying; staging up-once
     staging change-driver slot=a to=next; staging up-in-outage at=1 lost-reply then=edit
     staging change-driver slot=a to=first; staging up-without-store store=first; staging destroy`,
+  "a destroy that runs a program whose store has moved, with a public bucket": `minio minio
+    production add slot=a setting=public app delete=emptying; production up-accepting-store
+    production move-store copy=tags; production destroy run-program`,
 };
 
 /**
