@@ -130,6 +130,19 @@ describe("a delete on Garage, where a bucket can outlive its name", () => {
     });
   }
 
+  it("of a rejected create is completed by the create's retry, which reports the rejection", async () => {
+    await remove();
+    proxy.stopsDeletesAfter = "rights";
+    const Rules = [
+      { ID: "old", Status: "Enabled", Filter: { Tag: { Key: "a", Value: "b" } }, Expiration: { Days: 1 } },
+    ];
+    const attempt = () => first.client.create(name, { bucketLifecycle: JSON.stringify({ Rules }) });
+    await assert.rejects(attempt(), /UNAVAILABLE/);
+    bucketId = await idOf(name);
+    await assert.rejects(attempt(), /INVALID_ARGUMENT.*Garage has no object tags/);
+    await assertDeleted();
+  });
+
   it("does not take Garage's NoSuchBucket for success", async () => {
     proxy.stopsDeletesAfter = "aliases";
     proxy.failure = { status: 404, code: "NoSuchBucket" };

@@ -46,7 +46,7 @@ export class GarageCreates implements CreateIntents {
   async recordBeforeCreate(name: string): Promise<Tags | undefined> {
     const bucket = await unlessGone(this.api.bucket(name));
     if (bucket === undefined) return undefined;
-    const key = ownershipKey(bucket, name);
+    const key = ownershipKey(bucket, name) ?? (await this.#reattachKey(name, bucket));
     if (key === undefined) {
       await this.#abandon(name);
       return {};
@@ -118,6 +118,19 @@ export class GarageCreates implements CreateIntents {
 
   async drop(name: string): Promise<void> {
     await this.#deleteUnused(await this.keys.keysOf(name));
+  }
+
+  /**
+   * A create that fails deletes its bucket again. If Garage stops that delete after it has detached the ownership key, the
+   * bucket looks foreign. The key still records the bucket's ID, so the retry attaches the key and continues.
+   */
+  async #reattachKey(name: string, bucket: GarageBucket): Promise<GarageKey | undefined> {
+    const key = (await this.keys.keysOf(name)).find(
+      (each) => isUnfinished(each) && each.deleting === bucket.id,
+    );
+    if (key === undefined || obstacleTo(name, key, bucket) !== undefined) return undefined;
+    await this.api.allow(bucket.id, key.id, FULL_ACCESS);
+    return key;
   }
 
   /** A foreign bucket has taken the name, so no retry can finish an earlier attempt, and no delete will follow. */

@@ -319,6 +319,13 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
+    says: /parameters: key "\w+".*; change or remove the parameter/,
+    follow: (user) =>
+      changeSubject(user, (bucket) => {
+        bucket.parameter = undefined;
+      }),
+  },
+  {
     says: /settings: (\w+) of this bucket is also set .* Set it in only one of them/,
     follow: (user, field) =>
       changeSubject(user, (bucket) => {
