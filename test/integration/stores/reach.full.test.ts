@@ -10,6 +10,15 @@ import type { Executor, StackExecutor } from "../../support/sequences/executors/
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
+/** What `status` must name as unchecked, because the store's IAM API lacks it. */
+const limits: Record<string, string[]> = {
+  "seaweedfs-4.18": [
+    "this store does not return a policy as it was written",
+    "this store cannot list inline policies",
+  ],
+  versitygw: ["this store cannot list attached policies", "this store cannot list groups"],
+};
+
 for (const name of STORE_NAMES) {
   describe(`who can reach a bucket on ${name}`, () => {
     const cleanup: (() => unknown)[] = [];
@@ -69,7 +78,7 @@ for (const name of STORE_NAMES) {
         others
           .filter((other) => other.kind === kind && pattern.test(`${other.name} ${other.source}`))
           .map(({ permissions }) => permissions.flatMap(({ rights }) => rights).join());
-      assert.deepEqual([code, unchecked], [0, []]);
+      assert.deepEqual([code, unchecked.map(({ reason }) => reason)], [0, limits[name] ?? []]);
       assert.doesNotMatch(unlisted.join(), /did not list|may not list/);
       assert.deepEqual(rightsOf("this-stack", /./), ["list,read"]);
       assert.deepEqual(rightsOf("other-stack", /\/guest\/inbox /), ["write,delete"]);
@@ -97,7 +106,7 @@ for (const name of STORE_NAMES) {
       return;
     }
 
-    it("finds anonymous access that no bucket policy gives", async () => {
+    it("finds anonymous access that no bucket policy gives, if the store allows it", async () => {
       if (store.admin) {
         const websiteAccess = { enabled: true, indexDocument: "index.html" };
         await garageCall(store.admin, `UpdateBucket?id=${await idOf("photos")}`, { websiteAccess });
@@ -111,7 +120,7 @@ for (const name of STORE_NAMES) {
         await iamClient(store).createUser({ UserName: "anonymous" });
         await iamClient(store).putUserPolicy({ UserName: "anonymous", PolicyName: "own", PolicyDocument });
       }
-      const { code, findings, publicAccess } = await status();
+      const { code, findings, publicAccess, reach } = await status();
       if (store.admin) {
         assert.deepEqual([code, publicAccess.map(({ source }) => source)], [0, ["its website"]]);
         return;
@@ -123,8 +132,10 @@ for (const name of STORE_NAMES) {
       });
       assert.deepEqual(
         [put.status, code, findings.map((finding) => finding.code)],
-        [200, 1, ["public-write"]],
+        name === "versitygw" ? [403, 0, []] : [200, 1, ["public-write"]],
       );
+      const user = reach?.[0]?.others.find((other) => other.name === "anonymous");
+      assert.equal(user?.kind, name === "versitygw" ? "foreign" : undefined);
     });
   });
 }

@@ -61,6 +61,11 @@ export async function addExtras(
     return ["BYHAND", `${uid}:swift`, "buckets", "admin", "system", "create buckets", "wide"];
   }
   const { AccessKey: { AccessKeyId = "" } = {} } = await iam.createAccessKey({ UserName });
+  // This store has no managed policies, groups or service accounts.
+  if (name === "versitygw") {
+    await inline();
+    return [AccessKeyId, "wide"];
+  }
   const { Policy } = await iam.createPolicy({ PolicyName: "managed", PolicyDocument: allowEverything });
   await iam.attachUserPolicy({ UserName, PolicyArn: Policy?.Arn });
   await iam.createGroup({ GroupName: "auditors" });

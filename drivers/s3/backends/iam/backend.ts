@@ -24,6 +24,7 @@ export function iamBackend(context: BackendContext): Backend {
   const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   const isEventuallyConsistent = isAmazon || hostedStore(config.s3Endpoint).isEventuallyConsistent === true;
   const listing = iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined);
+  const isOldSeaweedfs = async () => !isAmazon && (await quotas.isOldSeaweedfs());
   return {
     isEventuallyConsistent,
     buckets: new (isAmazon ? AmazonBuckets : TaggedBuckets)(store, recent, isEventuallyConsistent),
@@ -37,7 +38,7 @@ export function iamBackend(context: BackendContext): Backend {
     users,
     roles: new IamRoles(context, managedPolicies(context)),
     listing,
-    reach: iamReach(store, users, listing, { isAmazon }),
+    reach: iamReach(store, users, listing, { isAmazon, writersDelete: isOldSeaweedfs }),
     owners: new IamOwners(users, lock, policyPartition(config), isEventuallyConsistent),
     product: isAmazon ? "Amazon S3" : undefined,
     unsupported: {
@@ -50,10 +51,10 @@ export function iamBackend(context: BackendContext): Backend {
           }),
     },
     probeUnsupported: async () =>
-      !isAmazon && (await quotas.isOldSeaweedfs())
+      (await isOldSeaweedfs())
         ? { maxSize: "this SeaweedFS version has no quota API", ...COARSE_LIMITS }
         : {},
-    expiresByTtl: async () => !isAmazon && (await quotas.isOldSeaweedfs()),
+    expiresByTtl: isOldSeaweedfs,
     getQuota: async (bucket) => ({ maxSize: await quotas.get(bucket) }),
     async setQuota(bucket, { quota }) {
       if (quota !== undefined) await quotas.set(bucket, quota);

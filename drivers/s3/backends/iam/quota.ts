@@ -1,12 +1,8 @@
-import {
-  GetBucketPolicyCommand,
-  ListBucketsCommand,
-  PutBucketPolicyCommand,
-  type S3Client,
-} from "@aws-sdk/client-s3";
+import { GetBucketPolicyCommand, PutBucketPolicyCommand, type S3Client } from "@aws-sdk/client-s3";
 import { tryParseRecord } from "../../../../provider/util/values";
 import { rejectionReason } from "../../core/store-error";
 import type { Quota } from "../../core/settings/bucket-settings";
+import { serverHeader } from "./server-header";
 
 /** SeaweedFS's S3 extension: `GET` and `PUT /bucket?seaweedfs-quota` with a JSON body. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;
@@ -33,18 +29,7 @@ export class BucketQuotas {
 
   /** Without a bucket to ask about, only the Server header reveals a version that has no quota API. */
   async isOldSeaweedfs(): Promise<boolean> {
-    let server = "";
-    const list = new ListBucketsCommand({ MaxBuckets: 1 });
-    list.middlewareStack.add(
-      (next) => async (args) => {
-        const result = await next(args);
-        server = (result.response as { headers: Record<string, string> }).headers["server"] ?? "";
-        return result;
-      },
-      { step: "deserialize" },
-    );
-    await this.s3.send(list).catch(() => undefined);
-    return /^SeaweedFS .*\b(3\.\d+|4\.(0\d|1[0-8]))$/.test(server);
+    return /^SeaweedFS .*\b(3\.\d+|4\.(0\d|1[0-8]))$/.test(await serverHeader(this.s3));
   }
 
   /**

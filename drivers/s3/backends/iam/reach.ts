@@ -5,6 +5,7 @@ import type { Store } from "../../core/store";
 import { isUnsupported, kindOf, unlessGone } from "../../core/store-error";
 import { isAccountName } from "../../core/user-names";
 import { UNLISTED_ROLES, aclGrants, holderWith, listedHolders } from "../holder-searches";
+import { serverHeader } from "./server-header";
 import type { IamUsers } from "./users";
 
 /** SeaweedFS gives requests without credentials the rights of this user. */
@@ -20,22 +21,30 @@ export function iamReach(
   { s3, iam }: Store,
   users: IamUsers,
   listing: Listing,
-  { isAmazon }: { readonly isAmazon: boolean },
+  { isAmazon, writersDelete }: { readonly isAmazon: boolean; readonly writersDelete: () => Promise<boolean> },
 ): ReachSources {
   async function holderOf(user: string, bucket: string, shared: SharedPolicies): Promise<Holder> {
     const inline = (await users.policyNames(user).catch(withoutListing)) ?? [];
     const policies: NamedPolicy[] = [];
     for (const name of inline) policies.push([name, await users.policyOf(user, name)]);
     const holder = holderWith(user, undefined, new Map([...policies, ...(await shared.of(user))]), bucket);
+    for (const { rights } of holder.permissions) {
+      // SeaweedFS 4.18 lets every key that can write delete, and does not show that in the policy that it returns.
+      if (rights.includes("write") && !rights.includes("delete") && (await writersDelete()))
+        rights.splice(rights.indexOf("write") + 1, 0, "delete");
+    }
     const needsRecord = holder.permissions.length > 0 && isAccountName(user);
     return needsRecord ? { ...holder, record: await users.recordOf(user) } : holder;
   }
+  // A store that does not name itself may be SeaweedFS behind a proxy, so its user counts as public.
+  const hasPublicUser = async () => !isAmazon && !/^versitygw/i.test(await serverHeader(s3));
   const anonymous: HolderSearch = {
     subject: `the policies of the user "${ANONYMOUS}"`,
     permission: PERMISSION,
     findsAnonymous: true,
     async *find(bucket) {
       if ((await unlessGone(iam.send(new sdk.GetUserCommand({ UserName: ANONYMOUS })))) === undefined) return;
+      if (!(await hasPublicUser())) return;
       const { permissions } = await holderOf(ANONYMOUS, bucket, new SharedPolicies(iam));
       yield { source: `the rights of the store's user "${ANONYMOUS}"`, permissions };
     },
@@ -46,7 +55,7 @@ export function iamReach(
     find(bucket) {
       const shared = new SharedPolicies(iam);
       return listedHolders(listing, bucket, async (user) =>
-        user === ANONYMOUS && !isAmazon ? [] : [await holderOf(user, bucket, shared)],
+        user === ANONYMOUS && (await hasPublicUser()) ? [] : [await holderOf(user, bucket, shared)],
       );
     },
   };
