@@ -63,11 +63,12 @@ export function dataProtectedMessage(
   );
 }
 
+/** For a replacement under the same name, in an update that also changes the address of the store. */
 export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonly string[]): string {
   return (
     `${replacement(olds, replaces)}, while its Driver changes the store's address. That would delete the data at the new ` +
     "address, although protectData was turned off at the old one. Run pulumi up with only the Driver's change, " +
-    "then make the other change."
+    "then make the other change only if you want to delete the data."
   );
 }
 
