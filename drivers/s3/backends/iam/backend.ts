@@ -50,8 +50,9 @@ export function iamBackend(context: BackendContext): Backend {
             notifications: "notifications are supported only on Amazon S3, MinIO, RustFS and Ceph",
           }),
     },
+    // This only makes an error come earlier. If the probe fails, the write itself rejects what the store lacks.
     probeUnsupported: async () =>
-      (await isOldSeaweedfs())
+      (await isOldSeaweedfs().catch(() => false))
         ? { maxSize: "this SeaweedFS version has no quota API", ...COARSE_LIMITS }
         : {},
     expiresByTtl: isOldSeaweedfs,

@@ -2,6 +2,7 @@ import type { SettingField } from "../../../../provider/contracts/extension/fiel
 import { allowsEveryone } from "../../../../provider/contracts/extension/policy";
 import { policyWarnings, websiteWarnings } from "../../../../provider/contracts/extension/store-warnings";
 import type { Backend, Feature } from "../backend";
+import { reasonOf } from "../store-error";
 import type { StoreSettings } from "./accessors";
 import { type Rule, filterOf, sameRules } from "./lifecycle-rules";
 
@@ -50,11 +51,16 @@ export async function settingWarnings(
     field === "lifecycleRules" &&
     rules.some((rule) => rule.Expiration?.Days) &&
     !sameRules(wanted.lifecycleRules.rules, rules);
-  if (changesExpiry && (await backend.expiresByTtl?.())) {
-    return [
-      "this store fixes an object's expiry when it is written, so existing objects still expire under the " +
-        "old lifecycle rules. Upload them again to keep them longer.",
-    ];
+  return changesExpiry ? expiryWarnings(backend) : [];
+}
+
+async function expiryWarnings(backend: Backend): Promise<string[]> {
+  const limit = "this store fixes an object's expiry when it is written";
+  const effect =
+    "existing objects still expire under the old lifecycle rules. Upload them again to keep them longer.";
+  try {
+    return (await backend.expiresByTtl?.()) ? [`${limit}, so ${effect}`] : [];
+  } catch (error) {
+    return [`cannot check whether ${limit}: ${reasonOf(error)}. On SeaweedFS 4.18 and earlier, ${effect}`];
   }
-  return [];
 }

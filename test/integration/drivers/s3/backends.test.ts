@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { randomUUID } from "node:crypto";
 import { S3 } from "@aws-sdk/client-s3";
 import { createLog } from "../../../../drivers/common/log";
+import { serverHeader } from "../../../../drivers/s3/backends/iam/server-header";
 import type { StoreConfig } from "../../../../drivers/s3/config";
 import { createDriver, type Driver } from "../../../../drivers/s3/core/driver";
 import { RecentWrites } from "../../../../drivers/s3/core/recent-writes";
@@ -9,6 +10,9 @@ import { isRejection, kindOf, reasonOf } from "../../../../drivers/s3/core/store
 import { bundledDriverName } from "../../../../provider/contracts/driver-name";
 import { directFetch } from "../../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../../tools/local/store-access";
+import { s3Client } from "../../../../tools/local/stores/clients";
+import { startFaultProxy } from "../../../drivers/s3/support/fault-proxy";
+import { expiry, configure } from "../../../drivers/s3/support/plain-calls";
 import { AccessStack } from "../../../support/access-stack";
 import { errorWith } from "../../../support/errors";
 import { closeConnections } from "../../../support/run";
@@ -151,6 +155,33 @@ for (const [name, unsupported] of STORES) {
     it("rejects a bucket name that the store does not allow", async () => {
       await assertRejected(driver.buckets.create("Bad_Name", map()), /Invalid ?Bucket ?Name/i);
     });
+
+    if (name === "seaweedfs-4.18") {
+      it("reads the store's version from a rejected request", async () => {
+        const s3 = s3Client({ ...store, secretAccessKey: "wrong" });
+        await assert.rejects(s3.listBuckets());
+        assert.match(await serverHeader(s3), /^SeaweedFS .*4\.18$/);
+      });
+
+      it("names what it cannot check while the store's version is unreadable", async () => {
+        const proxy = await startFaultProxy(store.endpoint);
+        try {
+          const proxied = driverWith({ s3Endpoint: proxy.endpoint });
+          const reach = async () => JSON.stringify(await proxied.reachOf(Bucket, { withAccounts: true }));
+          await create();
+          await client("wo");
+          await configure(proxied, Bucket, expiry(7));
+          assert.match(await reach(), /\["write","delete"\]/);
+
+          proxy.actionFor = ({ url }) => (url.includes("max-buckets") ? "refuse" : "pass");
+          assert.match(await reach(), /"accountsUnchecked":.*injected/);
+          const warnings = await configure(proxied, Bucket, expiry(30));
+          assert.match(warnings.join(), /cannot check .*injected.* still expire/);
+        } finally {
+          await proxy.stop();
+        }
+      });
+    }
 
     if (name === "seaweedfs-4.18" || name === "garage" || cephLacks(name, "roles")) {
       it("rejects access for a ServiceAccount before the grant, while keys still work", async () => {
