@@ -1,5 +1,5 @@
 import { isRecord } from "../../../../provider/util/values";
-import { writtenAtAnnotation } from "../../../../provider/kubernetes/names";
+import { keyWrittenAtAnnotation, writtenAtAnnotation } from "../../../../provider/kubernetes/names";
 import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
 import { hasOwnerAnnotation } from "../../../../provider/kubernetes/ownership";
 import { accountsOf } from "../../../../provider/lifecycle/account-record";
@@ -94,9 +94,9 @@ function essence(object: KubernetesObject): Essence {
     name,
     uid,
     finalizers: [...finalizers].sort(),
-    // A Secret gets the time of its write only with a second key, which a recovery may grant.
+    // A Secret gets these two times only with a second key, which a recovery may grant.
     marks: Object.keys(annotations)
-      .filter((key) => key !== writtenAtAnnotation)
+      .filter((key) => key !== writtenAtAnnotation && key !== keyWrittenAtAnnotation)
       .sort(),
     owners: metadata.ownerReferences ?? [],
     terminating: deletionTimestamp !== undefined,
