@@ -1,3 +1,4 @@
+import { errorText } from "../../provider/util/error-text";
 import type { LocalStore, Store } from "../local/store-access";
 import type { Administrator } from "../local/stores/administrator";
 import { s3Client } from "../local/stores/clients";
@@ -16,7 +17,12 @@ export async function createExistingBucket(
   store: Store | LocalStore,
   admin: Administrator,
 ): Promise<ExistingBucket> {
-  const id = await admin.createBucket(name);
+  const id = await admin.createBucket(name).catch((cause: unknown) => {
+    const advice = "Check the store's address and its administrator's key.";
+    throw new Error(`Cannot create bucket "${name}" at ${store.endpoint}: ${errorText(cause)}\n${advice}`, {
+      cause,
+    });
+  });
   // Garage's administrator cannot read or write objects. It is always a local store, so the added key ends with it.
   const key = "backend" in store && store.backend === "garage" ? await admin.createUser(name, id) : store;
   const s3 = s3Client({ ...store, ...key });

@@ -3,6 +3,8 @@ import { spawn } from "node:child_process";
 import * as path from "node:path";
 import { directFetch } from "../../../tools/local/direct-fetch";
 import { requireNode } from "../../../tools/local/node/node";
+import { administratorOf } from "../../../tools/local/stores/administrator";
+import { adminClient } from "../../../tools/local/stores/clients";
 import { storeTools, toolsOfDemo } from "../../../tools/setup/required-tools";
 import { providedToolsVariable } from "../../../tools/toolchain/inside-tests";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -130,12 +132,27 @@ describe("npm run demo", function () {
     assert.match(text, /^export PULUMI_BACKEND_URL='file:/m);
   });
 
-  it("prints Pulumi's whole output when an update fails", async function () {
+  it("names the store when it rejects the key", async function () {
     const store = await startStoreOrSkip(this, "minio");
     const { code, text } = await runDemo(withoutSetup, {
       PULUMI_COSI_TEST_S3_ENDPOINT: store.endpoint,
       PULUMI_COSI_TEST_S3_ACCESS_KEY_ID: store.accessKeyId,
       PULUMI_COSI_TEST_S3_SECRET_ACCESS_KEY: "mistyped",
+    }).finally(store.stop);
+    assert.equal(code, 1, text);
+    assert.match(text, /Cannot create bucket "\S+" at http\S+: .*signature/);
+  });
+
+  it("prints Pulumi's whole output when an update fails", async function () {
+    const store = await startStoreOrSkip(this, "minio");
+    // This key can create the bucket that the demo adopts, but no user.
+    const key = await administratorOf(store).createUser("limited", "unused");
+    const policy = { policyName: "readwrite", userOrGroup: key.accessKeyId, isGroup: "false" };
+    await adminClient(store, "minio")("PUT", "set-user-or-group-policy", policy);
+    const { code, text } = await runDemo(withoutSetup, {
+      PULUMI_COSI_TEST_S3_ENDPOINT: store.endpoint,
+      PULUMI_COSI_TEST_S3_ACCESS_KEY_ID: key.accessKeyId,
+      PULUMI_COSI_TEST_S3_SECRET_ACCESS_KEY: key.secretAccessKey,
     }).finally(store.stop);
     assert.equal(code, 1, text);
     assert.match(text, /✗ pulumi up/);
