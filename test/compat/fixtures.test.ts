@@ -182,3 +182,25 @@ describe("the fixtures of release 0.6.0", () => {
       assert.match(annotation(name), /^\d{4}-.*Z$/, name);
   });
 });
+
+describe("the fixtures of release 0.7.0", () => {
+  const apps = new Fixtures("0.7.0").read("apps");
+  const outputs = (end: string) =>
+    apps.state.deployment.resources.find(({ urn }) => urn.endsWith(end))?.outputs;
+
+  it("include a Driver with a client certificate, whose key is secret", () => {
+    const postgres = outputs(":Driver::certified")?.["postgres"];
+    assert.match(String(fieldAt(postgres, "clientCertificate")), /BEGIN CERTIFICATE/);
+    assert.match(String(fieldAt(postgres, "clientKey", "plaintext")), /BEGIN PRIVATE KEY/);
+  });
+
+  it("include an existing account that waits for Pods", () => {
+    assert.equal(outputs(":BucketAccess::hosted")?.["waitForPods"], true);
+  });
+
+  it("include the times at which an adopted Secret's key was replaced", () => {
+    const annotations = fieldAt(apps.cluster["/registry/secrets/shop/legacy"], "metadata", "annotations");
+    for (const name of ["key-written-at", "own-keys-since"])
+      assert.match(String(fieldAt(annotations, `pulumi-cosi/${name}`)), /^\d{4}-.*Z$/, name);
+  });
+});

@@ -10,6 +10,8 @@ export function extentOf(version: string, name: StackName, releases = Fixtures.a
   if (version === "0.4.0" && (name === "apps" || name === "controller")) return "whole";
   // Its adopted Secret has no digests, and its accounts have no lineage.
   if (version === "0.5.0" && name === "apps") return "whole";
+  // Its adopted Secret does not say when the user's own key was replaced.
+  if (version === "0.6.0" && name === "apps") return "whole";
   if (version !== releases.find((fixtures) => fixtures.has(name))?.version) return "none";
   if (name === "complete") return "destroy";
   // Only the engine chooses the plugin for a state that names an older version.
