@@ -71,19 +71,23 @@ function hasAction({ Action, NotAction }: PolicyStatement, action: string): bool
 }
 
 function scopesIn(
-  { Resource, NotResource, Condition }: PolicyStatement,
+  { Effect, Resource, NotResource, Condition }: PolicyStatement,
   bucket: string,
   isOnObjects: boolean,
 ): Scope[] {
   const hasCondition = Object.keys(readRecord(Condition)).length > 0;
+  // MinIO and SeaweedFS take `bucket/*` to include the bucket itself, and Ceph does not. For an upper bound, it includes
+  // the bucket only where that adds a right: in an allowance, or in the exceptions of a denial.
+  const includesBucket = (Effect === "Allow") === (NotResource === undefined);
   const covered = (resources: unknown) =>
     textsIn(resources).flatMap((resource): Scope[] => {
       const [name = "", ...path] = resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").split("/");
       // A policy variable has a value only during a request.
       const pattern = name.replace(/\$\{[^}]*\}/g, "*");
       const objects = path.length > 0 ? path.join("/").replace(/\*+/g, "*") : undefined;
-      // MinIO and SeaweedFS take `bucket/*` to include the bucket itself.
-      const applies = isOnObjects ? objects !== undefined || name.endsWith("*") : (objects ?? "*") === "*";
+      const applies = isOnObjects
+        ? objects !== undefined || name.endsWith("*")
+        : objects === undefined || (objects === "*" && includesBucket);
       if (!applies || !matches(pattern, bucket)) return [];
       return [{ objects: objects ?? "*", isConditional: hasCondition || pattern !== name }];
     });

@@ -34,6 +34,17 @@ describe("the rights that a policy gives on the bucket photos", () => {
     ],
     ["a conditional denial", [allow("s3:GetObject", "photos/*"), deny("s3:*", "*", { Condition })], "read"],
     ["a denial of a prefix", [allow("s3:GetObject", "photos/*"), deny("s3:*", "photos/a/*")], "read"],
+    ["a denial of the objects", [allow("s3:*", "photos"), deny("s3:*", "photos/*")], "list, configure"],
+    [
+      "a denial of the bucket itself",
+      [allow("s3:*", "photos*"), deny("s3:*", "photos")],
+      "read, write, delete",
+    ],
+    [
+      "everything but the objects",
+      [{ Effect: "Allow", Action: "s3:*", NotResource: arn("photos/*") }],
+      "list, configure",
+    ],
     ["NotAction", [allow(undefined, "photos/*", { NotAction: ["s3:Put*", "s3:Delete*"] })], "list, read"],
     ["NotResource", [{ Effect: "Allow", Action: "s3:GetObject", NotResource: arn("logs/*") }], "read"],
     ["an excluded bucket", [{ Effect: "Allow", Action: "s3:GetObject", NotResource: arn("photos/*") }], ""],
