@@ -15,12 +15,12 @@ import {
 } from "../../provider/resources/bucket-access/observation";
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
-import { accessGuard } from "../../provider/resources/bucket-access/store-record";
+import { accessGuard } from "../../provider/resources/bucket-access/access-guard";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
-import { tryStore } from "../../provider/resources/driver/store-presence";
-import { ownersOf, storeOf, type StoredResource } from "../../provider/resources/driver/store-record";
+import { tryStore } from "../../provider/resources/store/store-presence";
+import { ownersOf, storeOf, type StoredResource } from "../../provider/resources/store/operation-guard";
 import type { Account, WorkloadSecret } from "../../provider/run/access-records";
 import type { RunContext } from "../../provider/run/context";
 import { CosiError } from "../../provider/util/errors";

@@ -5,7 +5,7 @@ import { parseOrigin } from "../../provider/contracts/origin";
 import { deletesData, storedFacts } from "../../provider/deletion/decision";
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
-import { ownersOf } from "../../provider/resources/driver/store-record";
+import { ownersOf } from "../../provider/resources/store/operation-guard";
 import { readList } from "../../provider/util/values";
 import { nameOfUrn } from "../review/resources";
 import { containsHidden, hiddenOrValue } from "../review/values";

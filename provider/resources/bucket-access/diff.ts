@@ -9,7 +9,7 @@ import type { AccessRecord, ReplacedAccount } from "../../run/access-records";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { isBucketRenamed } from "../bucket/renamed-bucket";
 import { isOtherDriver } from "../driver/driver-reference";
-import { storeOf } from "../driver/store-record";
+import { storeOf } from "../store/operation-guard";
 import { parametersChanged, sameInputs } from "../shared-plan";
 import { warnOfSharedAccount } from "./account";
 import { warnOfNewFirstBucket } from "./additional-buckets";

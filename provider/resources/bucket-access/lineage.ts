@@ -7,7 +7,7 @@ import { firstAccountOf, identifyAccess } from "../../run/resource-id";
 import type { ExportedState } from "../../run/stack-state";
 import { canonical, sha256 } from "../../util/values";
 import { isBundledS3Driver } from "../driver/capabilities";
-import { ownersOf } from "../driver/store-record";
+import { ownersOf } from "../store/operation-guard";
 import type { GrantedAccount } from "./account";
 import { retainedAccount } from "./existing-account";
 import type { AccessInputs } from "./inputs";

@@ -19,14 +19,14 @@ import { identifyAccess } from "../../run/resource-id";
 import { ExportedState } from "../../run/stack-state";
 import { CosiError } from "../../util/errors";
 import { connect, driverNameOf } from "../driver/driver-reference";
-import { tryStore } from "../driver/store-presence";
+import { tryStore } from "../store/store-presence";
 import { retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
 import { KeyVerifier } from "./key-verifier";
 import { knownLineageOf, stackFactsOf } from "./lineage";
 import { keyIn } from "./login";
 import type { AccessOutputs } from "./state";
-import { accessGuard } from "./store-record";
+import { accessGuard } from "./access-guard";
 
 export interface AccountObservation {
   /**

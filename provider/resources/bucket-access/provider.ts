@@ -22,7 +22,7 @@ import { check } from "./plan";
 import { remove } from "./remove";
 import { accountOf } from "./replacement";
 import type { AccessOutputs } from "./state";
-import { accessGuard, publishHiddenBucket } from "./store-record";
+import { accessGuard, publishHiddenBucket } from "./access-guard";
 import { inheritingKeys, revokingDueKeys, withSecretTerms } from "./waiting-keys";
 
 /** The operations that `BucketAccess` and `DeploymentAccess` share. @param target The type of the accessed resource. */

@@ -16,7 +16,7 @@ import { permitReissue } from "../../keys/revoke";
 import { notesIn } from "../../keys/key-notes";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import { keyTimesOf } from "../../keys/key-times";
-import { ownersOf } from "../driver/store-record";
+import { ownersOf } from "../store/operation-guard";
 import { withAliasAdvice } from "../../pulumi/reverted-rename";
 import { pathOf } from "../../kubernetes/object";
 import { findStoredSecret } from "../secret-target";

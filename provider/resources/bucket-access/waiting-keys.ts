@@ -18,7 +18,7 @@ import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { plain, secretOutput } from "../../util/values";
-import { tryStore } from "../driver/store-presence";
+import { tryStore } from "../store/store-presence";
 import { accessLifecycle } from "../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "./calls";
 import { nameUntracked, waitingKeyOf, warnOfAccess, warnOfEndedRestrictions } from "./findings";

@@ -25,7 +25,7 @@ import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { select } from "../../util/select";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
-import { tryStore, type Subject } from "../driver/store-presence";
+import { tryStore, type Subject } from "../store/store-presence";
 import { warnOfEarlierAccount } from "./account-calls";
 import { hasUniqueName } from "./naming";
 import {

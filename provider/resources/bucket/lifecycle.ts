@@ -72,7 +72,7 @@ export async function update(
   const overwritesPolicy = olds.deletionPolicy !== known.deletionPolicy;
   try {
     if (olds.notReady === true) await waitUntilReady(ctx, kept, created);
-    await updateObjects(ctx, kept, created, "restore", lifecycleOf(ctx, known, overwritesPolicy));
+    await updateObjects(ctx, kept, created, "restore", lifecycleOf(ctx, known, { overwritesPolicy }));
   } catch (error) {
     throw olds.parametersUnsettled === true ? withProperties(error, markUnconfirmed) : error;
   }
@@ -159,7 +159,7 @@ async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolea
       ? requireExisting(ctx, inputs, existingBucketId)
       : takeOwnership(ctx, inputs, existingBucketId, takeOwnershipFrom));
   }
-  const lifecycle = lifecycleOf(ctx, inputs, true);
+  const lifecycle = lifecycleOf(ctx, inputs, { overwritesPolicy: true });
   const before = await lifecycle?.beforeCreate();
   if (before?.blocked !== undefined) {
     const { existingBucketId: bucketId } = inputs;
@@ -236,7 +236,7 @@ async function secretsFor(
 export function lifecycleOf(
   ctx: RunContext,
   inputs: CheckedInputs,
-  overwritesPolicy = false,
+  { overwritesPolicy = false } = {},
 ): BucketLifecycle | undefined {
   const { objects, parameters, driver, deletionPolicy } = inputs;
   if (objects === undefined) return undefined;

@@ -22,7 +22,7 @@ import {
   updateSettingsAfter,
 } from "./settings";
 import { checked, type BucketInputs, type BucketOutputs } from "./state";
-import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./store-record";
+import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./bucket-guard";
 
 export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);

@@ -8,7 +8,7 @@ import type { RunContext } from "../../run/context";
 import { errorDetail, withCode } from "../../util/errors";
 import { isBundledS3Driver } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
-import { storeOf } from "../driver/store-record";
+import { storeOf } from "../store/operation-guard";
 import { isOwned, type BucketOutputs } from "./state";
 import { targetOf } from "./target";
 

@@ -17,7 +17,7 @@ import { identifyBucket } from "../../run/resource-id";
 import type { DeleteStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
 import { wouldKeepName } from "../deployment/identity";
-import { servesStoreOf, wasNotFound } from "../driver/store-record";
+import { servesStoreOf, wasNotFound } from "../store/operation-guard";
 import { modelNamed } from "../model-registry";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { aliasesOf } from "./aliases";

@@ -13,7 +13,7 @@ import {
   nameInputOf,
   splitUrn,
 } from "../../util/type-token";
-import { askStore } from "../driver/store-presence";
+import { askStore } from "../store/store-presence";
 import { requireRestorableSecret, secretNameInput } from "../restored-secret";
 import { computeBucketName } from "./naming";
 import type { BucketHistory, BucketInputs } from "./state";

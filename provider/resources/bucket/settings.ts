@@ -26,7 +26,7 @@ import { describeResource, identifyBucket, type ResourceId } from "../../run/res
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
-import { refreshLimitSeconds } from "../driver/store-presence";
+import { refreshLimitSeconds } from "../store/store-presence";
 import { storeScope } from "../../driver/call/store-scope";
 import { aliasesOf } from "./aliases";
 import { explanationOf, missingBucket, warnOfMissingBucket } from "./missing-bucket";

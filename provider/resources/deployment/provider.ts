@@ -13,7 +13,7 @@ import { check, diff } from "../bucket/plan";
 import { remove, withAdviceToKeep } from "../bucket/remove";
 import { requireRestorable } from "../bucket/restored-bucket";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
-import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "../bucket/store-record";
+import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "../bucket/bucket-guard";
 import { requireSecretTarget } from "../secret-target";
 import { checkDatabaseName, rejectRenamedDatabase } from "./database-name";
 import { applySettingsAfter, checkSettings, refreshSettings } from "./settings";

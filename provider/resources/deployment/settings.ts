@@ -24,7 +24,7 @@ import { isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } fr
 import { withStackOwners } from "../bucket/stack-owners";
 import { targetOf } from "../bucket/target";
 import { connect } from "../driver/driver-reference";
-import { refreshLimitSeconds } from "../driver/store-presence";
+import { refreshLimitSeconds } from "../store/store-presence";
 import { isBundledPostgresDriver } from "./identity";
 
 /** Adds the settings that differ at the server to the outputs of a refresh. */

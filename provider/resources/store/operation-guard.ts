@@ -82,7 +82,7 @@ export interface Expectation {
  * Records the store and the owner of a resource, and sends them with every driver call of an operation (DATA-011).
  * Each method runs the operation in its `storeScope`.
  */
-export class StoreGuard<Inputs extends OwnedResource, Outputs extends StoredResource> {
+export class OperationGuard<Inputs extends OwnedResource, Outputs extends StoredResource> {
   /**
    * @param expect Receives no `olds` on create, and no `news` on read and delete.
    * @param rejectsKey Asks the store that responds whether it rejects the key of an access. An unknown answer gives false.

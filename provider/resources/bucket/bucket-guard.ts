@@ -9,7 +9,13 @@ import type { RunContext } from "../../run/context";
 import type { StoreRecord } from "../../run/store-records";
 import { CosiError } from "../../util/errors";
 import { plain } from "../../util/values";
-import { isReconfigured, ownershipOf, storeOf, StoreGuard, type Expectation } from "../driver/store-record";
+import {
+  isReconfigured,
+  ownershipOf,
+  storeOf,
+  OperationGuard,
+  type Expectation,
+} from "../store/operation-guard";
 import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
 import { recordPolicy } from "./recorded-policy";
@@ -17,7 +23,7 @@ import { isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
 /** Guards the calls of a bucket or deployment with its record. */
 export function bucketGuard(ctx: RunContext) {
-  return new StoreGuard(ctx, expectation);
+  return new OperationGuard(ctx, expectation);
 }
 
 /**

@@ -9,7 +9,7 @@ import type { DriverReference } from "../../driver/reference";
 import { clusterOf } from "../../driver/settings";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
-import { connect, driverNameOf } from "./driver-reference";
+import { connect, driverNameOf } from "../driver/driver-reference";
 
 /** A refresh gives up on an unreachable store sooner than an update. */
 export const refreshLimitSeconds = 20;

@@ -3,7 +3,7 @@ import { firstAccountOf } from "../../run/resource-id";
 import type { RunContext } from "../../run/context";
 import type { BucketRecordInput, Ownership } from "../../run/store-records";
 import { containsUnknown, nonEmpty } from "../../util/values";
-import { ownershipOf, storeOf, StoreGuard } from "../driver/store-record";
+import { ownershipOf, storeOf, OperationGuard } from "../store/operation-guard";
 import { retainedAccount } from "./existing-account";
 import { storeSetting } from "./store-address";
 import type { AccessInputs } from "./inputs";
@@ -15,10 +15,10 @@ import type { AccessOutputs } from "./state";
 /**
  * Makes every driver call of an access state which store and which owners it expects, for the account and for its buckets.
  *
- * @param rejectsKey See {@link StoreGuard}. A caller that only needs the scope can omit it.
+ * @param rejectsKey See {@link OperationGuard}. A caller that only needs the scope can omit it.
  */
 export function accessGuard(ctx: RunContext, rejectsKey?: (access: AccessOutputs) => Promise<boolean>) {
-  return new StoreGuard<AccessInputs, AccessOutputs>(
+  return new OperationGuard<AccessInputs, AccessOutputs>(
     ctx,
     (olds, news) => ({
       store: olds === undefined ? news && storeOfGrant(ctx, news) : storeOfAccess(ctx, olds, news),
