@@ -125,12 +125,13 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "accessMode",
-      "releasePolicy",
-      "secretRef",
-      "supportedProtocols",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["accessMode", "releasePolicy", "secretRef", "supportedProtocols"],
+    });
     const { kinds } = scope;
     const { bucketCase, identifier, secretRef } = validateNow(scope, () => classify(args));
     this.bucketCase = bucketCase;

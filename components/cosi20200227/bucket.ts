@@ -150,12 +150,13 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "protectData",
-      "releasePolicy",
-      "revokeNotFound",
-      "secretTimeout",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["protectData", "releasePolicy", "revokeNotFound", "secretTimeout"],
+    });
     const { kinds } = scope;
     const driver = validateNow(scope, () => driverOf(args));
     validateNow(scope, () => {

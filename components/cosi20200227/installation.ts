@@ -73,7 +73,7 @@ export function sourceNamespaceOf(
   return namespaceInput(scope, "sourceSecretNamespace", namespace);
 }
 
-export function createScope(...args: ScopeArgs): Scope {
+export function createScope(args: ScopeArgs): Scope {
   const scope = componentScope(installations, args);
   return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }

@@ -73,7 +73,13 @@ export class BucketAccessClass extends ComponentResource {
 
   constructor(name: string, args: BucketAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["parameters", "policyActions"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["parameters", "policyActions"],
+    });
     const { kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);

@@ -150,7 +150,13 @@ export class BucketAccessRequest extends ComponentResource {
 
   constructor(name: string, args: BucketAccessRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessRequest.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["revokeNotFound", "secretLabels"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["revokeNotFound", "secretLabels"],
+    });
     const { kinds } = scope;
     const recipient = validateNow(scope, () => recipientOf(scope, args));
     validateNow(scope, () => {

@@ -89,12 +89,18 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "additionalPermittedNamespaces",
-      "anonymousAccessMode",
-      "isDefaultBucketClass",
-      "releasePolicy",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: [
+        "additionalPermittedNamespaces",
+        "anonymousAccessMode",
+        "isDefaultBucketClass",
+        "releasePolicy",
+      ],
+    });
     const { installation, kinds } = scope;
     this.driver = args.driver;
     this.provisioner = provisionerOf(scope, args);

@@ -159,11 +159,13 @@ export class BucketRequest extends ComponentResource {
 
   constructor(name: string, args: BucketRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketRequest.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "deleteTimeoutSeconds",
-      "protectData",
-      "releasePolicy",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["deleteTimeoutSeconds", "protectData", "releasePolicy"],
+    });
     const { kinds } = scope;
     const source = validateNow(scope, () => sourceOf(scope, args));
     this.namespace = namespaceArgument(scope, args);

@@ -64,11 +64,13 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "anonymousAccessMode",
-      "parameters",
-      "permittedNamespaces",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["anonymousAccessMode", "parameters", "permittedNamespaces"],
+    });
     const { installation } = scope;
     const publish = publishThroughUrn(this);
     const provisioner = provisionerOf(scope, args);

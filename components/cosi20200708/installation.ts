@@ -48,7 +48,7 @@ export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
 }
 
-export function createScope(...args: ScopeArgs): Scope {
+export function createScope(args: ScopeArgs): Scope {
   const scope = componentScope(installations, args);
   return { ...scope, kinds: kindsOfModel(scope.installation.model) };
 }

@@ -43,7 +43,13 @@ export class DeploymentAccessClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccessClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["authenticationType", "parameters"],
+    });
     const kind = scope.kinds.deploymentAccessClass;
     const written = writeAccessClass(scope, args, { kind, resourceType: "cosi.Deployment" });
     this.className = written.className;

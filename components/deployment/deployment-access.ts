@@ -113,12 +113,13 @@ export class DeploymentAccess extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccess.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "revokeNotFound",
-      "rotation",
-      "secretAnnotations",
-      "secretLabels",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
+    });
     const { deploymentRequest } = args;
     requireArgs(scope, args, "namespace", "deploymentRequest", "credentialsSecretName");
     validateNow(scope, () => requireExactlyOne(args, "deploymentAccessClass", "deploymentAccessClassName"));

@@ -51,7 +51,13 @@ export class DeploymentClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["deletionPolicy", "parameters"],
+    });
     const kind = scope.kinds.deploymentClass;
     const written = writeBucketClass(scope, args, { kind, resourceType: "cosi.Deployment" });
     this.driver = args.driver;

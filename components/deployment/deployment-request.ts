@@ -115,12 +115,13 @@ export class DeploymentRequest extends ComponentResource {
 
   constructor(name: string, args: DeploymentRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentRequest.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, [
-      "deletionPolicy",
-      "protectData",
-      "readyTimeoutSeconds",
-      "waitUntilReady",
-    ]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["deletionPolicy", "protectData", "readyTimeoutSeconds", "waitUntilReady"],
+    });
     validateNow(scope, () => {
       const argument = requireExactlyOne(
         args,

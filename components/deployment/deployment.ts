@@ -70,7 +70,7 @@ export class Deployment extends ComponentResource {
 
   constructor(name: string, args: DeploymentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Deployment.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["parameters"]);
+    const scope = createScope({ component: this, name, args, opts, ignorable: ["parameters"] });
     const { deploymentClass } = args;
     requireArgs(scope, args, "deploymentClass");
     const existingDeploymentId = requiredInput(

@@ -46,7 +46,7 @@ export interface Scope extends ObjectScope {
   readonly api: ClaimedApi;
 }
 
-export function createScope(...args: ScopeArgs): Scope {
+export function createScope(args: ScopeArgs): Scope {
   const scope = componentScope(installations, args);
   const kinds = kindsOfModel(scope.installation.model);
   return { ...scope, kinds, api: apiOf(kinds.group) };

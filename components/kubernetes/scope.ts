@@ -13,22 +13,22 @@ import type { ClusterArgs, Installations } from "./installation";
 import { userProvider } from "./providers";
 import { InvalidArgumentError, validateNow } from "./validation";
 
-/** The parameters of a module's `createScope`. */
-export type ScopeArgs = [
-  component: pulumi.ComponentResource,
-  logicalName: string,
-  args: ClusterArgs & MetadataArgs & ModeArgs,
-  opts: pulumi.ComponentResourceOptions | undefined,
+/** The argument of a module's `createScope`. */
+export interface ScopeArgs {
+  readonly component: pulumi.ComponentResource;
+  readonly name: string;
+  readonly args: ClusterArgs & MetadataArgs & ModeArgs;
+  readonly opts: pulumi.ComponentResourceOptions | undefined;
   /** The arguments that `ignoreChanges` may name, in addition to labels and annotations. */
-  ignorable: readonly string[],
+  readonly ignorable: readonly string[];
   /** The mode of the component's class or claim. Called after the argument types are validated. */
-  inheritedMode?: () => Mode | undefined,
-];
+  readonly inheritedMode?: () => Mode | undefined;
+}
 
 /** Validates a component's argument names and options, and returns the settings that its objects share. */
 export function componentScope(
   installations: Installations,
-  [component, logicalName, args, opts, ignorable, inheritedMode]: ScopeArgs,
+  { component, name: logicalName, args, opts, ignorable, inheritedMode }: ScopeArgs,
 ): ObjectScope {
   const [className = ""] = /\w+$/.exec(typeOfResource(component) ?? "") ?? [];
   const problem = namesProblem(installations.described[className], args);

@@ -37,7 +37,7 @@ export class ClaimUserRole extends ComponentResource {
 
   constructor(name: string, args: ClaimUserRoleArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ClaimUserRole.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["subjects"]);
+    const scope = createScope({ component: this, name, args, opts, ignorable: ["subjects"] });
     requireArgs(scope, args, "namespace", "subjects");
     this.namespace = namespaceInput(scope, "namespace", args.namespace);
     this.roleName = writeRole(scope, {

@@ -47,6 +47,6 @@ export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.install(args, { mode: args.mode, model: modelName }, opts);
 }
 
-export function createScope(...args: ScopeArgs): ObjectScope {
+export function createScope(args: ScopeArgs): ObjectScope {
   return componentScope(installations, args);
 }

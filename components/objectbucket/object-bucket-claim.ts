@@ -73,14 +73,21 @@ export class ObjectBucketClaim extends ComponentResource {
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
-    const scope = createScope(
-      this,
+    const scope = createScope({
+      component: this,
       name,
       args,
       opts,
-      ["additionalConfig", "protectData", "reclaimPolicy", "revokeNotFound", "rotation", "settings"],
-      () => args.storageClass?.mode,
-    );
+      ignorable: [
+        "additionalConfig",
+        "protectData",
+        "reclaimPolicy",
+        "revokeNotFound",
+        "rotation",
+        "settings",
+      ],
+      inheritedMode: () => args.storageClass?.mode,
+    });
     this.namespace = namespaceInput(scope, "namespace", args.namespace);
     const declare = scope.installation.mode === "controller" ? controlledClaim : directClaim;
     const { last, written = [], connection, names, ...outputs } = declare(scope, args, this.namespace);

@@ -128,7 +128,7 @@ export class StorageClass extends ComponentResource {
 
   constructor(name: string, args: StorageClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(StorageClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, []);
+    const scope = createScope({ component: this, name, args, opts, ignorable: [] });
     this.mode = scope.installation.mode;
     this.allowedAdditionalConfig = validateNow(scope, () => {
       if (this.mode === "controller")

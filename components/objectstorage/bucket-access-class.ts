@@ -53,7 +53,13 @@ export class BucketAccessClass extends ComponentResource {
 
   constructor(name: string, args: BucketAccessClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["authenticationType", "parameters"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["authenticationType", "parameters"],
+    });
     const written = writeAccessClass(scope, args, {
       kind: bucketAccessClassKind,
       resourceType: "cosi.Bucket",

@@ -225,14 +225,14 @@ export class BucketAccess extends ComponentResource {
 
   constructor(name: string, args: BucketAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccess.__pulumiType, name, opts);
-    const scope = createScope(
-      this,
+    const scope = createScope({
+      component: this,
       name,
       args,
       opts,
-      ["endpoint", "region", "revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
-      () => args.bucketClaim.mode,
-    );
+      ignorable: ["endpoint", "region", "revokeNotFound", "rotation", "secretAnnotations", "secretLabels"],
+      inheritedMode: () => args.bucketClaim.mode,
+    });
     const { bucketClaim } = args;
     requireArgs(scope, args, "namespace", "bucketClaim", "credentialsSecretName");
     validateNow(scope, () => {

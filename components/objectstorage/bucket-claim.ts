@@ -173,14 +173,14 @@ export class BucketClaim extends ComponentResource {
 
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
-    const scope = createScope(
-      this,
+    const scope = createScope({
+      component: this,
       name,
       args,
       opts,
-      ["deletionPolicy", "protectData", "settings"],
-      () => (args.bucketClass ?? args.existingBucket)?.mode,
-    );
+      ignorable: ["deletionPolicy", "protectData", "settings"],
+      inheritedMode: () => (args.bucketClass ?? args.existingBucket)?.mode,
+    });
     this.mode = scope.installation.mode;
     validateNow(scope, () => {
       const argument = requireExactlyOne(

@@ -59,7 +59,13 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["deletionPolicy", "parameters"]);
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["deletionPolicy", "parameters"],
+    });
     const written = writeBucketClass(scope, args, { kind: bucketClassKind, resourceType: "cosi.Bucket" });
     this.driver = args.driver;
     this.mode = scope.installation.mode;

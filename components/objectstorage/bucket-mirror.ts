@@ -92,7 +92,14 @@ export class BucketMirror extends ComponentResource {
 
   constructor(name: string, args: BucketMirrorArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketMirror.__pulumiType, name, opts);
-    const scope = createScope(this, name, args, opts, ["bucketClassName", "protocols"], () => "direct");
+    const scope = createScope({
+      component: this,
+      name,
+      args,
+      opts,
+      ignorable: ["bucketClassName", "protocols"],
+      inheritedMode: () => "direct",
+    });
     requireArgs(scope, args, "driver");
     const { driver } = args;
     const protocols = validateInput<string[], Normalised<string[]>>(

@@ -100,14 +100,14 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
-    const scope = createScope(
-      this,
+    const scope = createScope({
+      component: this,
       name,
       args,
       opts,
-      ["parameters", "protectData", "settings"],
-      () => args.bucketClass.mode,
-    );
+      ignorable: ["parameters", "protectData", "settings"],
+      inheritedMode: () => args.bucketClass.mode,
+    });
     const { bucketClass } = args;
     requireArgs(scope, args, "bucketClass");
     validateNow(scope, () => {

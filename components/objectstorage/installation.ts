@@ -44,6 +44,6 @@ export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.install(rest, { mode, model: modelName, conflictingDeployment }, opts);
 }
 
-export function createScope(...args: ScopeArgs): ObjectScope {
+export function createScope(args: ScopeArgs): ObjectScope {
   return componentScope(installations, args);
 }

@@ -84,7 +84,10 @@ class ReferencedBucket
 export class References {
   readonly #known = new Map<string, ReferencedDriver>();
 
-  /** @param previewed The references that this preview returned, by URN. Languages drop their known parts. */
+  /**
+   * @param previewed The references that this preview returned, by URN. Other languages send a partly unknown reference
+   * as wholly unknown.
+   */
   constructor(private readonly previewed: ReadonlyMap<string, unknown>) {}
 
   driver(path: string, input: Marked): pulumi.Resource {

@@ -120,7 +120,7 @@ export async function writeDataObject(
   );
 }
 
-/** The time of a write separates the Pods of the old data from the new ones. */
+/** Dates a write that changes the data: Pods that started earlier may have the old data. */
 function withWriteTime(found: KubernetesObject, patch: object): object {
   const changesData = Object.entries(readRecord(fieldAt(patch, "data"))).some(
     ([key, value]) => value !== (fieldAt(found, "data", key) ?? null),

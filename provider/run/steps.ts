@@ -210,7 +210,7 @@ export class Steps {
 
   #find(identity: Identity): Entry | undefined {
     const found = keysOf(identity).map((key) => this.#get(identity, key));
-    // Without a lineage, an unchecked entry belongs to the resource of its name, unless that has another's state.
+    // Without a lineage, match by name, unless that resource was checked against a different state entry.
     const named = identity.lineage === undefined ? this.#get(identity, identity.id) : undefined;
     if ((named?.entry ?? identity).id === identity.id) found.push(named);
     return (

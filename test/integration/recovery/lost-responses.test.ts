@@ -98,20 +98,20 @@ describe("a pending-operation annotation whose write response was lost (objectst
   it("does not suppress NOT_FOUND on revoke, and is removed [GRPC-075] [OS1-071]", async () => {
     const { outputs, reference } = await granted();
     driver.answer("revoke", absent);
-    const found = loseResponse(proxy.api, markOfRevoke);
+    const assertLostAndRestore = loseResponse(proxy.api, markOfRevoke);
     await assert.rejects(
       access.delete(outputs),
       errorWith("RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/, "revokeNotFound"),
     );
-    found();
+    assertLostAndRestore();
     assert.ok(!(await isMarked(bucketAccessKind, reference, revokeSentAnnotation)));
   });
 
   it("aborts the revoke if every response is lost, and is not trusted by the next run [GRPC-075]", async () => {
     const { outputs, reference } = await granted();
-    const found = loseResponse(proxy.api, markOfRevoke, allAttempts);
+    const assertLostAndRestore = loseResponse(proxy.api, markOfRevoke, allAttempts);
     await assert.rejects(access.delete(outputs), errorWith("KubernetesUnavailable", "500 InternalError"));
-    found();
+    assertLostAndRestore();
     assert.deepEqual(driver.rpcs(), ["Create", "Grant"]);
     assert.ok(!(await isMarked(bucketAccessKind, reference, revokeSentAnnotation)));
     beginRun();
@@ -121,12 +121,12 @@ describe("a pending-operation annotation whose write response was lost (objectst
 
   it("does not suppress ALREADY_EXISTS on create, and is removed [OS1-060]", async () => {
     driver.buckets.set(objects.bucket.name, "of somebody else");
-    const found = loseResponse(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
+    const assertLostAndRestore = loseResponse(proxy.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
     await assert.rejects(
       bucket.create(ofBucket),
       errorWith("BucketAlreadyExists", "ALREADY_EXISTS", "static Bucket", "existingBucketId"),
     );
-    found();
+    assertLostAndRestore();
     assert.ok(!(await isMarked(bucketKind, objects.bucket, createSentAnnotation)));
   });
 
@@ -138,9 +138,9 @@ describe("a pending-operation annotation whose write response was lost (objectst
     it("does not count as an earlier grant attempt", async () => {
       await bucket.create(ofBucket);
       const lifecycle = accessLifecycle(ctx, await newAccess());
-      const found = loseResponse(proxy.api, recordOfAccounts);
+      const assertLostAndRestore = loseResponse(proxy.api, recordOfAccounts);
       assert.deepEqual(await lifecycle.beforeGrant(asked), {});
-      found();
+      assertLostAndRestore();
       assert.deepEqual(await lifecycle.beforeGrant(asked), { earlierAttempt: true });
     });
 
@@ -150,9 +150,9 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const lifecycle = accessLifecycle(ctx, about);
       await lifecycle.beforeGrant(asked);
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
-      const found = loseResponse(proxy.api, recordOfAccounts);
+      const assertLostAndRestore = loseResponse(proxy.api, recordOfAccounts);
       await lifecycle.beforeGrant({ ...asked, inState: "ba" });
-      found();
+      assertLostAndRestore();
       await lifecycle.failed({ name: "ba", mayExist: false, isFinal: true, reason: "refused" });
       const after = await kube.client.get(bucketAccessKind, about.access);
       const records = after === undefined ? [] : accountsOf(after);
@@ -170,9 +170,9 @@ describe("a pending-operation annotation whose write response was lost (objectst
       await lifecycle.granted({ name: "ba", accountId: "account", bucketId: objects.bucket.name });
       const replaced = { name: "ba", accountId: "account" };
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
-      const found = loseResponse(proxy.api, recordOfAccounts);
+      const assertLostAndRestore = loseResponse(proxy.api, recordOfAccounts);
       await lifecycle.failed({ name: "ba-2", mayExist: false, isFinal: true, reason: "refused" });
-      found();
+      assertLostAndRestore();
       assert.deepEqual(await statusOf(kube, bucketAccessKind, about.access), {
         accountID: "account",
         accessGranted: true,
@@ -187,12 +187,12 @@ describe("a pending-operation annotation whose write response was lost (objectst
       const replaced = { name: "ba", accountId: "account" };
       await lifecycle.beforeGrant({ name: "ba-2", rotates: true, inState: "ba", replaced });
       await lifecycle.granted({ name: "ba-2", accountId: "account-2", bucketId: objects.bucket.name });
-      const found = loseResponse(proxy.api, recordOfAccounts, allAttempts);
+      const assertLostAndRestore = loseResponse(proxy.api, recordOfAccounts, allAttempts);
       await assert.rejects(
         lifecycle.beforeRevoke(key),
         errorWith("KubernetesUnavailable", "500 InternalError"),
       );
-      found();
+      assertLostAndRestore();
       assert.deepEqual(await lifecycle.beforeRevoke(key), { earlierAttempt: false });
     });
   });

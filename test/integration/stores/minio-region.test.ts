@@ -11,7 +11,7 @@ import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 describe("MinIO with its own region", function () {
   this.timeout(120_000);
 
-  it("is reported with s3.region, not as an existing bucket that nameAsId could adopt", async function () {
+  it("fails a create in the wrong region, and advises s3.region", async function () {
     const store = await skipIfUnavailable(this, "minio", startLocalStore("minio", undefined, "attic"));
     const { endpoint, accessKeyId, secretAccessKey } = store;
     const create = (more: object) => {

@@ -22,7 +22,7 @@ export const allAttempts = 5;
  *
  * @param request Matches the method, path and body.
  * @param times The number of responses to drop.
- * @returns A function that removes the fault.
+ * @returns A function that removes the fault, and asserts that the responses were dropped.
  */
 export function loseResponse(api: ApiProxy, request: RegExp, times = 1): () => void {
   let lost = 0;

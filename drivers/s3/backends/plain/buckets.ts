@@ -141,7 +141,7 @@ export class PlainBuckets extends TaggedBuckets {
   async #setFirstRecord(name: string, record: Tags): Promise<void> {
     const { records } = this.unsupported;
     this.recent?.note(`new bucket ${name}`);
-    if (records === undefined && (await this.#keeps(name, record))) return;
+    if (records === undefined && (await this.#writeAndVerifyRecord(name, record))) return;
     const reason = records ?? "the store does not keep bucket tags";
     if (emptiesOnDelete(record))
       throw invalidSetting("emptyOnDelete", `${reason}, so the driver never deletes objects; remove it`);
@@ -150,7 +150,7 @@ export class PlainBuckets extends TaggedBuckets {
       warnCaller(`${reason}, so the bucket has no ownership record and the driver will not delete it.`);
   }
 
-  async #keeps(name: string, record: Tags): Promise<boolean> {
+  async #writeAndVerifyRecord(name: string, record: Tags): Promise<boolean> {
     try {
       await super.setRecord(name, record);
     } catch (error) {

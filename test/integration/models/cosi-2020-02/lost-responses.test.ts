@@ -29,9 +29,9 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
   it("does not count as an earlier create when the driver returns ALREADY_EXISTS [K02-111]", async () => {
     const { stack } = await world.stack("greenfield");
     world.driver.reject("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
-    const found = loseResponse(world.api, /^PATCH \S+\/bucketcontents\/\S+ .*create-sent":"/);
+    const assertLostAndRestore = loseResponse(world.api, /^PATCH \S+\/bucketcontents\/\S+ .*create-sent":"/);
     const { stoppedAt, message } = await stack.up();
-    found();
+    assertLostAndRestore();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", "cannot be adopted");
     assert.ok(!stack.state().has("bucket"), "nothing was made");
@@ -43,9 +43,9 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     assertSucceeded(await stack.up());
     world.driver.reject("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
     const markOfEnd = /^PATCH \S+\/bucketcontents\/\S+ .*end-sent":"true"/;
-    const found = loseResponse(world.api, markOfEnd, allAttempts);
+    const assertLostAndRestore = loseResponse(world.api, markOfEnd, allAttempts);
     assertCode((await stack.destroy()).message, "KubernetesUnavailable", "500 InternalError");
-    found();
+    assertLostAndRestore();
     const { stoppedAt, message } = await stack.destroy();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/);

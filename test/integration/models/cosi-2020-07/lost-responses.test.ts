@@ -23,9 +23,9 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
   it("still fails a create that returns ALREADY_EXISTS [K07-136]", async () => {
     const { stack } = await world.stack();
     world.driver.reject("create", { code: status.ALREADY_EXISTS, message: "it is taken" });
-    const found = loseResponse(world.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
+    const assertLostAndRestore = loseResponse(world.api, /^PATCH \S+\/buckets\/\S+ .*create-sent":"/);
     const { stoppedAt, message } = await stack.up();
-    found();
+    assertLostAndRestore();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", "it is taken");
     assertSucceeded(await stack.up());
@@ -37,9 +37,9 @@ describe("a pending-operation annotation whose write response was lost (COSI pro
     assertSucceeded(await stack.up());
     world.driver.reject("revoke", { code: status.NOT_FOUND, message: "no secret of the administrator" });
     const markOfRevoke = /^PATCH \S+\/bucketaccesses\/\S+ .*revoke-sent":"true"/;
-    const found = loseResponse(world.api, markOfRevoke, allAttempts);
+    const assertLostAndRestore = loseResponse(world.api, markOfRevoke, allAttempts);
     assertCode((await stack.destroy()).message, "KubernetesUnavailable", "500 InternalError");
-    found();
+    assertLostAndRestore();
     const { stoppedAt, message } = await stack.destroy();
     assert.equal(stoppedAt, "access");
     assertCode(message, "RevokeNotFound", "no secret of the administrator");

@@ -44,9 +44,9 @@ describe("a pending-operation annotation whose write response was lost (objectbu
   it("does not suppress NOT_FOUND on revoke, and is removed [OBC-091]", async () => {
     const fixture = await world.claimFor("greenfield", "destroy");
     world.driver.reject("revoke", absent);
-    const found = loseResponse(world.api, markOfRevoke);
+    const assertLostAndRestore = loseResponse(world.api, markOfRevoke);
     const { stoppedAt, message } = await fixture.stack.destroy();
-    found();
+    assertLostAndRestore();
     assert.equal(stoppedAt, "access");
     assertCode(message, "RevokeNotFound", /no secret.*\n\w+: NOT_FOUND/, "revokeNotFound");
     assert.ok(!(await isMarked(fixture, revokeSentAnnotation)));
@@ -57,9 +57,9 @@ describe("a pending-operation annotation whose write response was lost (objectbu
   it("aborts the revoke if every response is lost, and is not trusted by the next run [OBC-091]", async () => {
     const fixture = await world.claimFor("greenfield", "destroy");
     world.forget();
-    const found = loseResponse(world.api, markOfRevoke, allAttempts);
+    const assertLostAndRestore = loseResponse(world.api, markOfRevoke, allAttempts);
     const unanswered = await fixture.stack.destroy();
-    found();
+    assertLostAndRestore();
     assertCode(unanswered.message, "KubernetesUnavailable", "500 InternalError");
     assert.deepEqual(world.rpcs(), []);
     world.driver.reject("revoke", absent);
@@ -69,9 +69,9 @@ describe("a pending-operation annotation whose write response was lost (objectbu
   it("does not suppress ALREADY_EXISTS on create, and is removed", async () => {
     const fixture = await world.stack("greenfield");
     world.driver.reject("create", taken);
-    const found = loseResponse(world.api, markOfCreate);
+    const assertLostAndRestore = loseResponse(world.api, markOfCreate);
     const { stoppedAt, message } = await fixture.stack.up();
-    found();
+    assertLostAndRestore();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", /it is taken.*\n\w+: ALREADY_EXISTS/);
     assert.ok(!(await isMarked(fixture, createSentAnnotation)));
@@ -80,9 +80,9 @@ describe("a pending-operation annotation whose write response was lost (objectbu
   it("does not suppress ALREADY_EXISTS when creating a bucket with its account, and is removed", async () => {
     const fixture = await world.stack("bucket with account");
     world.handler.reject("create", taken);
-    const found = loseResponse(world.api, markOfCreate);
+    const assertLostAndRestore = loseResponse(world.api, markOfCreate);
     const { stoppedAt, message } = await fixture.stack.up();
-    found();
+    assertLostAndRestore();
     assert.equal(stoppedAt, "bucket");
     assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS", "cannot be adopted");
     assert.ok(!(await isMarked(fixture, createSentAnnotation)));

@@ -50,7 +50,7 @@ describe("the wait for the name of an application's Secret", () => {
       const api = await client();
       // The first poll is just before the deadline, and the second and last is at the deadline.
       const times = [0, seconds * 1000 - 1, seconds * 1000];
-      mock.method(Date, "now", () => times[looks] ?? assert.fail("it looks on"));
+      mock.method(Date, "now", () => times[looks] ?? assert.fail("polled after the deadline"));
       await assert.rejects(
         awaitSecretName(ctx, api, secret, bucket, given),
         /\[ForeignObject\].* Bucket shop\/photos.*secretTimeout/,

@@ -40,7 +40,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
         if (key.lostBuckets.has(address) || reverts.failed.some((failed) => wasLost(address, failed)))
           continue;
         // A known limit: removing an explicit name keeps it, so the user is told how to return to a generated one.
-        if (result.output.includes(`ame: "${partsOf(address)[1]}".`)) continue;
+        if (adviceNamesBucket(run, address)) continue;
         if (mustBeAdopted(run, address) || losesKeptName(run, address)) continue;
         if (now === undefined || after.rights.get(now.key)?.[address] === undefined)
           yield `the ${place} of ${access} no longer has a key for ${address}`;
@@ -182,4 +182,10 @@ function declaredHazards({ stack, command, stateAfter }: Run, address: Address):
       ...(exposes ? ["public access"] : []),
       ...expires.map((object) => `the expiry of ${object}`),
     ]);
+}
+
+/** True if the run advises setting `name` or `bucketName` to the name of this bucket. */
+function adviceNamesBucket({ result }: Run, address: Address): boolean {
+  const [, bucket] = partsOf(address);
+  return ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`));
 }
