@@ -46,12 +46,21 @@ export async function requireNameAvailable(
   const resource = found.metadata.annotations?.[resourceAnnotation];
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
   if (identity.isAliasOf(writer.resource, resource)) return found;
+  // An alias cannot turn one kind of component into another, such as a claim into a static Bucket.
+  const advice =
+    ownTypeOf(resource) === ownTypeOf(writer.resource)
+      ? `If you renamed it to ${JSON.stringify(writer.resource)}, add ${aliasOf(resource, writer.resource)}. ` +
+        "Otherwise choose another name."
+      : `Choose another name for ${JSON.stringify(writer.resource)}.`;
   throw new RejectedError(
     "ForeignObject",
-    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. If you ` +
-      `renamed it to ${JSON.stringify(writer.resource)}, add ${aliasOf(resource, writer.resource)}. ` +
-      "Otherwise choose another name.",
+    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. ${advice}`,
   );
+}
+
+/** The type in a URN below the stack, without the types of the parents. */
+function ownTypeOf(urn: string): string | undefined {
+  return splitUrn(urn)[0].split("$").at(-1);
 }
 
 /** @param uid The recorded UID, if any. @throws RejectedError unless {@link belongsToStack} accepts the object. */

@@ -105,6 +105,14 @@ describe("the name guard", function () {
     );
   });
 
+  it("suggests no alias for an object that a component of another type wrote", async () => {
+    await claim({ ...ownerAnnotations, [resourceAnnotation]: "cosi:index:AppBucket::pictures" });
+    await assert.rejects(
+      guard.create(inputs),
+      /\[ForeignObject\] .*AppBucket::pictures" of this stack\. Choose another name for "\S+BucketClaim::photos"\.$/,
+    );
+  });
+
   it("rejects an object from a same-named stack with different state, and reports both ids and how to recover", async () => {
     const other = "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11";
     await claim({ ...ownerAnnotations, [stackIdAnnotation]: other, [resourceAnnotation]: resource });
