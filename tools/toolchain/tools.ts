@@ -279,6 +279,21 @@ export const tools = {
     release: () => ({ absent: "it is released only as source code" }),
     conda: { package: "socat", version: "1.8.1.3" },
   },
+  // The ingresses in front of the stores.
+  traefik: {
+    name: "traefik",
+    version: "3.7.1",
+    user: { kind: "path", versionArguments: ["version"], minimum: "3.0.0" },
+    release: () => ({ absent: "no download with a checksum is pinned" }),
+    conda: { package: "traefik", version: "3.7.1" },
+  },
+  nginx: {
+    name: "nginx",
+    version: "1.31.1",
+    user: { kind: "own", reason: "an installed nginx may lack TLS, or need root for its default folders" },
+    release: () => ({ absent: "it is released only as source code" }),
+    conda: { package: "nginx", version: "1.31.1" },
+  },
   // Runs the Python example.
   python3: {
     name: "python3",

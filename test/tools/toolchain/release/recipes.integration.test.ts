@@ -110,6 +110,14 @@ socat linux-x64: it is released only as source code
 socat linux-arm64: it is released only as source code
 socat darwin-x64: it is released only as source code
 socat darwin-arm64: it is released only as source code
+traefik linux-x64: no download with a checksum is pinned
+traefik linux-arm64: no download with a checksum is pinned
+traefik darwin-x64: no download with a checksum is pinned
+traefik darwin-arm64: no download with a checksum is pinned
+nginx linux-x64: it is released only as source code
+nginx linux-arm64: it is released only as source code
+nginx darwin-x64: it is released only as source code
+nginx darwin-arm64: it is released only as source code
 python3 linux-x64: no download with a checksum is pinned
 python3 linux-arm64: no download with a checksum is pinned
 python3 darwin-x64: no download with a checksum is pinned
