@@ -20,6 +20,8 @@ export interface ReachSources {
   readonly searches: readonly HolderSearch[];
   /** Who can have access although no search finds them. Each completes "Not listed:". */
   readonly unlisted: readonly string[];
+  /** What the searches cannot determine about this store, and assume to be allowed. Each completes "Not listed:". */
+  readonly assumptions?: () => Promise<readonly string[]>;
 }
 
 export interface HolderSearch {
@@ -70,6 +72,9 @@ export async function findReach(
       (search.findsAnonymous ? anonymousUnchecked : accountsUnchecked).push(whyUnchecked(search, error));
     }
   }
+  // A failure of the same requests has already been reported for each holder that they concern.
+  const assumed = withAccounts ? await reach.assumptions?.().catch(() => []) : [];
+  for (const reason of assumed ?? []) accountsUnchecked.push({ reason, isPermanent: true });
   const isDeletable = TAG.owner in record && !["Retain", "Released"].includes(record[TAG.policy] ?? "");
   const isDeletedWithObjects = isDeletable && emptiesOnDelete(record);
   return { policy, holders, anonymousUnchecked, accountsUnchecked, isDeletedWithObjects };

@@ -1,3 +1,5 @@
+import { warnCaller } from "../../../common/calls/call-warnings";
+import { DriverError } from "../../../common/driver-error";
 import { isAtAmazon, partitionOf, policyPartition } from "../../aws-partition";
 import type { Backend } from "../../core/backend";
 import { amazonNotifications } from "../amazon-notifications";
@@ -14,6 +16,7 @@ import { COARSE_LIMITS } from "./policy";
 import { BucketQuotas } from "./quota";
 import { iamReach } from "./reach";
 import { IamRoles } from "./roles";
+import { UNKNOWN_VERSION, isOldSeaweedfs } from "./server-header";
 import { IamUsers } from "./users";
 
 /** AWS, SeaweedFS and other stores that manage users through the IAM API. */
@@ -24,7 +27,11 @@ export function iamBackend(context: BackendContext): Backend {
   const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   const isEventuallyConsistent = isAmazon || hostedStore(config.s3Endpoint).isEventuallyConsistent === true;
   const listing = iamListing(store, config.oidc !== undefined, isAmazon ? config.region : undefined);
-  const isOldSeaweedfs = async () => !isAmazon && (await quotas.isOldSeaweedfs());
+  const isOld = async () => !isAmazon && (await isOldSeaweedfs(store, driver));
+  const reach = iamReach(store, users, listing, {
+    isAmazon,
+    writersDelete: async () => (await isOld()) ?? true,
+  });
   return {
     isEventuallyConsistent,
     buckets: new (isAmazon ? AmazonBuckets : TaggedBuckets)(store, recent, isEventuallyConsistent),
@@ -38,7 +45,13 @@ export function iamBackend(context: BackendContext): Backend {
     users,
     roles: new IamRoles(context, managedPolicies(context)),
     listing,
-    reach: iamReach(store, users, listing, { isAmazon, writersDelete: isOldSeaweedfs }),
+    reach: {
+      ...reach,
+      assumptions: async () =>
+        (await isOld()) === undefined
+          ? [`which writers cannot delete, because ${UNKNOWN_VERSION}. On SeaweedFS 4.18, all of them can`]
+          : [],
+    },
     owners: new IamOwners(users, lock, policyPartition(config), isEventuallyConsistent),
     product: isAmazon ? "Amazon S3" : undefined,
     unsupported: {
@@ -51,11 +64,19 @@ export function iamBackend(context: BackendContext): Backend {
           }),
     },
     // This only makes an error come earlier. If the probe fails, the write itself rejects what the store lacks.
-    probeUnsupported: async () =>
-      (await isOldSeaweedfs().catch(() => false))
-        ? { maxSize: "this SeaweedFS version has no quota API", ...COARSE_LIMITS }
-        : {},
-    expiresByTtl: isOldSeaweedfs,
+    async probeUnsupported() {
+      const old = await isOld().catch(() => false);
+      if (old === undefined)
+        warnCaller(
+          `${UNKNOWN_VERSION}, so quotas and narrowed rights are checked only when they are written`,
+        );
+      return old ? { maxSize: "this SeaweedFS version has no quota API", ...COARSE_LIMITS } : {};
+    },
+    async expiresByTtl() {
+      const old = await isOld();
+      if (old === undefined) throw new DriverError("failed-precondition", UNKNOWN_VERSION);
+      return old;
+    },
     getQuota: async (bucket) => ({ maxSize: await quotas.get(bucket) }),
     async setQuota(bucket, { quota }) {
       if (quota !== undefined) await quotas.set(bucket, quota);

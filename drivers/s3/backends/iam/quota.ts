@@ -2,7 +2,6 @@ import { GetBucketPolicyCommand, PutBucketPolicyCommand, type S3Client } from "@
 import { tryParseRecord } from "../../../../provider/util/values";
 import { rejectionReason } from "../../core/store-error";
 import type { Quota } from "../../core/settings/bucket-settings";
-import { serverHeader } from "./server-header";
 
 /** SeaweedFS's S3 extension: `GET` and `PUT /bucket?seaweedfs-quota` with a JSON body. */
 const SUBRESOURCE = { "seaweedfs-quota": "" } as const;
@@ -25,11 +24,6 @@ export class BucketQuotas {
     const put = new PutBucketPolicyCommand({ Bucket: bucket, Policy: document });
     put.middlewareStack.add(toQuota, { step: "build", name: "toQuota" });
     await this.s3.send(put);
-  }
-
-  /** Without a bucket to ask about, only the Server header reveals a version that has no quota API. */
-  async isOldSeaweedfs(): Promise<boolean> {
-    return /^SeaweedFS .*\b(3\.\d+|4\.(0\d|1[0-8]))$/.test(await serverHeader(this.s3));
   }
 
   /**

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { Metadata } from "@grpc/grpc-js";
+import { collectWarnings } from "../../../../../drivers/common/calls/call-warnings";
 import { withOrigin } from "../../../../../drivers/common/calls/origin";
 import { createLog } from "../../../../../drivers/common/log";
 import { decodeRecord } from "../../../../../drivers/s3/backends/record-text";
@@ -155,6 +156,35 @@ describe("the iam backend, on a fake store", () => {
     await driver.accounts.revoke("photos", accountId);
     assert.equal(small.users.size, 0);
   });
+
+  for (const [server, hasTags, version] of [
+    ["SeaweedFS 30GB 4.18", false, "old"],
+    ["SeaweedFS 30GB 4.53", true, "new"],
+    ["nginx", true, "new"],
+    ["nginx", false, "unknown"],
+  ] as const) {
+    it(`takes the version as ${version} with the header "${server}" and ${hasTags ? "" : "no "}user tags`, async () => {
+      const policy = { Effect: "Allow", Action: "s3:PutObject", Resource: "arn:aws:s3:::photos/*" };
+      const policies = new Map([["write", JSON.stringify({ Statement: [policy] })]]);
+      await create();
+      small.users.set("camera", { tags: {}, policies, keys: [] });
+      fault = ({ url, action = "" }) => {
+        if (action === "ListUsers") return listOf(action, "Users", ["<UserName>camera</UserName>"]);
+        if (action.includes("Tag") && !hasTags) return storeError(501, "NotImplemented");
+        if (!url.includes("max-buckets")) return undefined;
+        return { status: 200, headers: { server }, body: "<ListAllMyBucketsResult/>" };
+      };
+      const warnings: string[] = [];
+      const capabilities = await collectWarnings(warnings, () => driver.settings.capabilities());
+      assert.equal(capabilities.includes("prefix"), version !== "old");
+      assert.equal(warnings.join().includes("version is unknown"), version === "unknown");
+
+      const { holders, accountsUnchecked } = await driver.reachOf("photos", { withAccounts: true });
+      const rights = holders.flatMap(({ permissions }) => permissions.flatMap((found) => found.rights));
+      assert.deepEqual(rights, version === "new" ? ["write"] : ["write", "delete"]);
+      assert.equal(JSON.stringify(accountsUnchecked).includes("version is unknown"), version === "unknown");
+    });
+  }
 
   for (const status of [401, 403]) {
     it(`is not assumed when a proxy rejects the admin paths of another store with ${status}`, async () => {
