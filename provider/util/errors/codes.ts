@@ -79,9 +79,9 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery.md#when-the-state-cannot-be-read). */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first. A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
   DataProtected: never;
-  /** A renamed resource was removed and is declared again, so no state has its generated bucket name or the default name of its Secret. [Set the names](recovery.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
+  /** A renamed resource was removed and is declared again, so no state has its generated bucket name or the default name of its Secret. [Set the names](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
   NameRequired: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;
