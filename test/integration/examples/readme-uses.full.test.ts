@@ -27,11 +27,18 @@ describe("the README's three uses", function () {
     cleanups.unshift(() => store.stop());
     cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());
-    await cluster.createNamespace("shop");
     const variables = { ...cluster.variables, ...storeCredentials(store), ...quickProgram };
-    stack = await Stack.create({ source: withEndpoint(program, store) }, variables);
+    const [first = "", ...snippets] = readme.blocks("ts");
+    let source = withEndpoint(first, store);
+    stack = await Stack.create({ source }, variables);
     cleanups.unshift(() => stack.remove());
     await stack.up();
+    source = `import * as pulumi from "@pulumi/pulumi";\n${source}`;
+    for (const snippet of snippets) {
+      source += snippet;
+      stack.write(source);
+      await stack.up();
+    }
   });
   after(async () => {
     for (const cleanup of cleanups) await cleanup();

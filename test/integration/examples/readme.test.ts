@@ -15,12 +15,11 @@ describe("the README's first program", function () {
     for (const cleanup of cleanups) await cleanup();
   });
 
-  it("creates what its picture shows, with a working key", async () => {
+  it("creates what its picture shows on a new cluster, with a working key", async () => {
     const store = await startLocalStore("seaweedfs");
     cleanups.unshift(() => store.stop());
     const cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());
-    await cluster.createNamespace("shop");
     const [program = ""] = new Page("README.md").blocks("ts");
     const variables = { ...cluster.variables, ...storeCredentials(store), ...quickProgram };
     const stack = await Stack.create({ source: withEndpoint(program, store) }, variables);
