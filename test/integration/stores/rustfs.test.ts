@@ -15,15 +15,16 @@ const NONE = new Map<string, string>();
 
 /** MinIO's policy, without the actions that the section on RustFS says to remove. */
 function manualsPolicy(): string {
-  const page = new Page("docs/stores.md");
+  const [policy = ""] = new Page("docs/stores.md").blocks("json");
+  const page = new Page("docs/stores-reference.md");
   const [advice = ""] = /^- Remove .* from the administrator's policy/m.exec(page.text) ?? [];
-  return JSON.stringify(JSON.parse(page.blocks("json")[0] ?? ""), (key, value: unknown) =>
+  return JSON.stringify(JSON.parse(policy), (key, value: unknown) =>
     key === "Action" ? (value as string[]).filter((action) => !advice.includes(`\`${action}\``)) : value,
   );
 }
 
 if (STORE_NAMES.includes("rustfs")) {
-  describe("the RustFS administrator of docs/stores.md", function () {
+  describe("the RustFS administrator of docs/stores-reference.md", function () {
     this.timeout(180_000);
 
     it("reads the server's ID, and manages a bucket, its quota and its key", async function () {

@@ -45,11 +45,11 @@ export function rowOf({ out }: { readonly out: string }, name: string): Record<s
   return Object.fromEntries(header.map((column, index) => [column, row[index]]));
 }
 
-/** Creates the read-only administrator of docs/status.md on MinIO. @param without An action to leave out. */
+/** Creates the read-only administrator of docs/status-reference.md on MinIO. @param without An action to leave out. */
 export async function readOnlyAdministrator(store: LocalStore, without?: string): Promise<AccessKey> {
   const name = "status-reader";
   const key = await administratorOf(store).createUser(name, name);
-  const [documented = ""] = new Page("docs/status.md").blocks("json");
+  const [documented = ""] = new Page("docs/status-reference.md").blocks("json");
   const policy = JSON.stringify(JSON.parse(documented), (_, value: unknown) =>
     Array.isArray(value) ? value.filter((item) => item !== without) : value,
   );

@@ -8,7 +8,7 @@ export function announcedGaps({ result }: Run): string[] {
   return [...result.output.matchAll(/access (\S+): \[AccessInterrupted\]/g)].map(([, name = ""]) => name);
 }
 
-/** The names of an access in any program, if the run announces a gap for it and docs/rotate-keys.md allows one. */
+/** The names of an access in any program, if the run announces a gap for it and the manual allows one. */
 export function namesWithGap(run: Run, place: Place): string[] {
   const names = programsOf(run)
     .flatMap((program) => accessAt(program, place) ?? [])

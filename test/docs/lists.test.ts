@@ -1,0 +1,39 @@
+import assert from "node:assert/strict";
+import { resourceTypes } from "../../provider/models/descriptors";
+import { filesIn, Page, readFile } from "../support/docs/page";
+
+describe("the manual's lists and addresses", () => {
+  const source = filesIn(["provider", "components", "cli", "drivers", "policy"], /\.ts$/)
+    .map(readFile)
+    .join("\n");
+  const distinct = (text: string, pattern: RegExp) => [...new Set(text.match(pattern))].sort();
+
+  it("lists exactly the package's environment variables", () => {
+    const variable = /\bPULUMI_COSI_[A-Z_]+/g;
+    assert.deepEqual(
+      distinct(readFile("docs/environment-variables.md"), variable),
+      distinct(source, variable),
+    );
+  });
+
+  it("explains each resource that a preview shows, except those of the frozen models", () => {
+    const page = readFile("docs/preview-resources.md");
+    const types = [...resourceTypes.keys()].filter((type) => !type.includes("2020"));
+    assert.ok(types.length > 10);
+    assert.deepEqual(
+      types.filter((type) => !page.includes(`\`${type.split(":").at(-1)}\``)),
+      [],
+    );
+  });
+
+  it("has each page that a message names, also in released versions", () => {
+    const released = ["docs/controller-mode.md", "docs/object-bucket-claims.md", "docs/recovery.md"];
+    const named = distinct(source, /\bdocs\/[\w/-]+\.md(#[\w-]+)?/g);
+    assert.ok(named.length >= released.length);
+    const root = new Page("README.md");
+    assert.deepEqual(
+      [...released, ...named].flatMap((target) => root.brokenLink(target) ?? []),
+      [],
+    );
+  });
+});
