@@ -18,7 +18,7 @@ const program = `A client needs no further inputs unless its section has a decla
 \`\`\`ts
 import * as cosi from "pulumi-cosi";
 
-const driver = new cosi.Driver("store", { s3: { endpoint: "https://minio.example.com", credentialsFromEnv: "STORE" } });
+const driver = new cosi.Driver("store", { s3: { endpoint: "https://s3.example.com", credentialsFromEnv: "STORE" } });
 const namespace = "shop"; // It must exist.
 \`\`\``;
 

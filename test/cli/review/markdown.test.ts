@@ -19,7 +19,7 @@ describe("the pull-request comment", () => {
         [languages.TypeScript("Bucket")]: {
           name: `${name}-3f9a`,
           deletionPolicy: "Delete",
-          driver: { driverName: "s3.pulumi-cosi.dev", s3: { endpoint: "https://minio.example.com" } },
+          driver: { driverName: "s3.pulumi-cosi.dev", s3: { endpoint: "https://s3.example.com" } },
         },
       });
     assert.deepEqual(new Page("docs/ci.md").blocks("markdown"), [

@@ -81,7 +81,7 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
     });
     const [program = ""] = new Page("docs/private-ca.md").blocks("ts");
     const { stack, shell, credentials } = await project(
-      withoutNodes + program.replace("minio.example.com", `127.0.0.1:${proxy.port}`),
+      withoutNodes + program.replace("s3.example.com", `127.0.0.1:${proxy.port}`),
     );
     fs.writeFileSync(path.join(stack.folder, "ca.pem"), authority.cert);
     await stack.up(credentials);
@@ -98,7 +98,7 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
     const page = new Page("docs/local-development.md");
     const [program = ""] = page.blocks("ts");
     const { stack, shell, credentials } = await project(
-      program.replace("https://minio.example.com", store.endpoint),
+      program.replace("https://s3.example.com", store.endpoint),
     );
     linkCli(stack.folder);
     const job = (name: "review" | "plan" | "apply", variables = {}) =>
