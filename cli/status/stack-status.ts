@@ -108,11 +108,9 @@ function accessStatus(
   };
 }
 
-/** One request can fail for all accesses of a store, so its subject and the lines that describe it would mislead. */
+/** One request can fail for all accesses of a store, so the lines that describe it would mislead. */
 function withoutRequest(reason: string): string {
-  return reason
-    .replace(/\n.*/s, "")
-    .replace(/^(access|bucket|deployment|cannot return the name of driver) .+?: /, "");
+  return reason.replace(/\n.*/s, "");
 }
 
 function usersOf(access: StoredAccess, { secret }: Observation): string[] | null {

@@ -30,7 +30,6 @@ import type { Logger } from "../util/logger";
 
 /** Minimum deadline of an attempt, in milliseconds. */
 const minimumDeadline = 100;
-const maximumCauseLength = 300;
 
 const leftInGoneStore: Partial<Record<Verb, string>> = {
   revoke: withCode(
@@ -145,7 +144,7 @@ export class Connection implements Caller {
         return alreadyDone(this.pool.log, method, target, retries, `${done} [${result.driver}]`);
       const pause = pauseBeforeRetry(round, this.#settings.firstRetryDelayMilliseconds);
       if (!retries.shouldRetry(result.failure, pause)) throw retries.error(result);
-      const what = retries.describe(result.failure) + causeOf(result.failure);
+      const what = retries.describe(result.failure);
       if (round === 1) progress.reportNow(retries.elapsed, what);
       else progress.report(retries.elapsed, what);
       target.retrying?.(what);
@@ -222,7 +221,8 @@ export class Connection implements Caller {
     }
     // GRPC-078: on a silently dropped connection, every retry would time out too.
     if (result.timedOut === true) this.#discard(session);
-    const driver = `driver ${session.identity?.name ?? target.driverName} at ${session.endpoint.address}`;
+    const where = session.output === undefined ? ` at ${session.endpoint.address}` : "";
+    const driver = `driver ${session.identity?.name ?? target.driverName}${where}`;
     return { failure: withRouteFailure(result, session), driver, sent: true };
   }
 
@@ -282,13 +282,6 @@ function withRouteFailure(failure: Failure, { route }: Session): Failure {
   const cause = route?.failure;
   if (cause === undefined || failure.code !== status.UNAVAILABLE || failure.final === true) return failure;
   return { ...failure, errorCode: cause.errorCode, reason: cause.detail, hint: cause.hint };
-}
-
-/** The start of a failure's reason, as the end of a progress line. The final error has all of it. */
-function causeOf({ reason }: Failure): string {
-  const line = reason.replace(/\s+/g, " ").trim();
-  if (line === "") return "";
-  return `: ${line.length > maximumCauseLength ? `${line.slice(0, maximumCauseLength)}…` : line}`;
 }
 
 /** Warns and returns an empty response for an error that counts as success. */

@@ -11,13 +11,18 @@ export class Progress {
 
   constructor(private readonly log: Logger) {}
 
+  /** @param elapsed Milliseconds since the wait began. */
+  isDue(elapsed: number): boolean {
+    return elapsed >= this.#due;
+  }
+
   /**
    * Prints the text if a line is due.
    *
    * @param elapsed Milliseconds since the wait began.
    */
   report(elapsed: number, text: string): void {
-    if (elapsed >= this.#due) this.reportNow(elapsed, text);
+    if (this.isDue(elapsed)) this.reportNow(elapsed, text);
   }
 
   /** Prints the text even if no line is due. */

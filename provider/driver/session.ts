@@ -3,6 +3,8 @@ import type { DriverIdentity } from "../contracts/contract";
 import { attemptCall } from "./call/attempt";
 import { Channel } from "./connect/channel";
 import { codeName, rpcName } from "./call/codes";
+import { causeIn } from "./call/cause";
+import { causeOf } from "./call/hints";
 import { ConnectFailure } from "./connect/connect-failure";
 import { ConnectWait } from "./connect/connect-wait";
 import type { Endpoint } from "./connect/endpoint";
@@ -172,11 +174,20 @@ async function identityOf(
     const isAllowed = codes.allowAfter(code) && result.final !== true;
     const pause = pauseBeforeRetry(attempt, settings.firstRetryDelayMilliseconds);
     if (!isAllowed || pause > wait.left) {
-      throw new ConnectFailure("DriverCallFailed", `the driver did not report its name: ${reason}`, {
+      // A bundled driver's message is complete, and ends with its advice.
+      const text =
+        causeIn(reason) === reason
+          ? reason.replace(/\.?$/m, " (the driver did not report its name)")
+          : reason;
+      throw new ConnectFailure("DriverCallFailed", text, {
         code,
         ...(hint === undefined ? {} : { hint }),
       });
     }
-    await wait.pause(`a response to ${rpc} from ${endpoint.address} (${codeName(code)})`, pause);
+    await wait.pause(
+      causeOf(reason.replace(/\n.*/s, ""), code),
+      pause,
+      `${endpoint.address} (${rpc}: ${codeName(code)})`,
+    );
   }
 }

@@ -1,5 +1,6 @@
 import { DatabaseError } from "pg";
 import { errorText } from "../../../provider/util/error-text";
+import { describeConnectionError } from "../../common/connection-error";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { shorten } from "../../common/text";
 
@@ -80,6 +81,8 @@ export function reasonOf(error: unknown): string {
     const detail = error.detail === undefined ? "" : ` (${error.detail.replace(/\s+/g, " ")})`;
     return shorten(`the server returned ${error.code ?? "an error"}: ${message}${detail}`, MAX_REASON);
   }
+  const unreachable = describeConnectionError(error);
+  if (unreachable !== undefined) return `${unreachable}, so the server cannot be reached`;
   const code = error instanceof Error && "code" in error ? `${String(error.code)}: ` : "";
   return shorten(`the server cannot be reached: ${message === "" ? code.slice(0, -2) : message}`, MAX_REASON);
 }

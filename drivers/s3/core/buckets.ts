@@ -413,7 +413,7 @@ export class Buckets {
       await this.#deleteEmpty(
         id,
         user,
-        "remove them in the store and delete again; unless the bucket has been replaced, you can instead apply the setting emptyOnDelete in an update first",
+        "to delete the data, apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again",
       );
       return undefined;
     }

@@ -1,5 +1,6 @@
 import { errorText } from "../../../provider/util/error-text";
 import { isTlsError } from "../../../provider/util/tls-trust";
+import { describeConnectionError } from "../../common/connection-error";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { shorten } from "../../common/text";
@@ -263,6 +264,10 @@ export async function traced<T>(
 /** One line with the store's response, the failed request and the fix, as far as they are known. */
 export function reasonOf(error: unknown): string {
   if (error instanceof DriverError) return error.message;
+  const request = property(error, "storeRequest");
+  const [, endpoint] = / at (http\S+)$/.exec(String(request)) ?? [];
+  const unreachable = describeConnectionError(error, endpoint);
+  if (unreachable !== undefined) return unreachable;
   const code = codeOf(error);
   const message = errorText(error).replace(/\s+/g, " ").trim();
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
@@ -274,7 +279,6 @@ export function reasonOf(error: unknown): string {
   const advice = isTlsError(code)
     ? "; TLS failed: check the store's certificate and S3_DRIVER_CA_FILE"
     : (ADVICE[kindOf(error)] ?? "");
-  const request = property(error, "storeRequest");
   return typeof request === "string" ? `${reason} (${request})${advice}` : reason;
 }
 

@@ -3,7 +3,7 @@ import type { ContractName, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractTraits } from "../../contracts/traits";
 import { errorText } from "../../util/error-text";
 import { StatusError, type Channel } from "../connect/channel";
-import type { Endpoint } from "../connect/endpoint";
+import { withoutOwnSocket, type Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import {
@@ -91,7 +91,8 @@ async function sendOnce<Request, Reply>(
       rejection ??
       interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Mask last, because masking could hide an error name.
-    failure = { ...failure, reason: output?.mask(failure.reason) ?? failure.reason };
+    const reason = withoutOwnSocket(failure.reason, endpoint);
+    failure = { ...failure, reason: output?.mask(reason) ?? reason };
     return failure;
   } finally {
     traceCall(log, {

@@ -1,7 +1,7 @@
 import type { ContractTerms, InputAdvice, Verb, InterpretedError } from "../../contracts/contract";
 import { CosiError, type ErrorCode } from "../../util/errors";
 import { codeName, recoveryOf } from "./codes";
-import { bucketObjectHint, bundledMessage, withAdvice } from "./hints";
+import { bucketObjectHint, withAdvice } from "./hints";
 
 export interface DriverErrorDetails {
   /** @default "DriverCallFailed" */
@@ -30,7 +30,7 @@ export interface DriverErrorDetails {
   readonly outcomeUnknown: boolean;
 }
 
-/** A driver call that failed after all retries. The first line has the cause and the remedy, and the last one the RPC. */
+/** A driver call that failed after all retries. The first line has the cause and the remedy, and the last one the RPC and the resource. */
 export class DriverError extends CosiError {
   override readonly name = "DriverError";
   readonly code: number;
@@ -39,16 +39,12 @@ export class DriverError extends CosiError {
   constructor(readonly details: DriverErrorDetails) {
     const { rpc, verb, code, errorName, reason, subject, driver } = details;
     const [first = "", ...rest] = reason.trim().split("\n");
-    const cause = first === "" ? "the driver gave no reason" : first.trimEnd().replace(/\.$/, "");
-    // The messages of the bundled drivers name the resource themselves.
-    const about = verb === undefined || bundledMessage.test(cause) ? "" : `${subject}: `;
-    const named = errorName === undefined || reason.includes(errorName) ? "" : ` (${errorName})`;
+    const summary = withAdvice(first, details);
+    const named = errorName === undefined || summary.includes(errorName) ? "" : ` (${errorName})`;
     const call = `${rpc}: ${codeName(code)}${named}${describeAttempts(details)} [${subject}, ${driver}]`;
-    super(
-      details.errorCode ?? "DriverCallFailed",
-      `${about}${withAdvice(cause, details)}${bucketObjectHint(verb, reason)}`,
-      { diagnostics: [...rest, call].join("\n") },
-    );
+    super(details.errorCode ?? "DriverCallFailed", `${summary}${bucketObjectHint(verb, reason)}`, {
+      diagnostics: [...rest, call].join("\n"),
+    });
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;
   }

@@ -1,7 +1,9 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
 import { contractOf } from "../../contracts/registry";
+import { sentence } from "../../util/error-text";
 import type { DriverOutput } from "../process/driver-output";
+import { causeIn } from "./cause";
 import type { DriverErrorDetails, Failure } from "./driver-error";
 
 /** Advice by verb, with `other` as the default. */
@@ -66,7 +68,7 @@ const defaultHints = (
     [
       status.FAILED_PRECONDITION,
       {
-        delete: `Resolve the reported condition. Usually the ${object} is not empty: remove ${content}.`,
+        delete: `Resolve the reported condition. Usually the ${object} is not empty: remove ${content}. ${toKeepData(advice)}`,
         identify: checkLog,
         other: `Resolve the reported condition of the store or the ${object}.`,
       },
@@ -105,6 +107,10 @@ const defaultHints = (
     [status.CANCELLED, { other: checkDriver }],
   ]);
 
+function toKeepData(advice?: InputAdvice): string {
+  return `To keep the data, set ${advice?.policyInput ?? "deletionPolicy"} to "Retain" and run pulumi up.`;
+}
+
 function nameTaken(
   { object, properties }: Pick<ContractTerms, "object" | "properties">,
   advice?: InputAdvice,
@@ -132,11 +138,15 @@ export function defaultHint(
 }
 
 /** The bundled drivers write `cannot <attempt>: <cause>`, and give their own advice after a semicolon. */
-export const bundledMessage = /^(\w+: )?cannot /;
+const bundledMessage = /^(\w+: )?cannot /;
 
-/** Ends the cause of a failure with one piece of advice: the driver's own, or else the default for the code. */
+/**
+ * The cause in a driver's message, followed by one piece of advice: the driver's own, or else the default for the code.
+ *
+ * @param line One line of the driver's message.
+ */
 export function withAdvice(
-  cause: string,
+  line: string,
   {
     code,
     terms,
@@ -146,7 +156,15 @@ export function withAdvice(
   }: Pick<DriverErrorDetails, "code" | "terms" | "verb" | "advice" | "hint">,
 ): string {
   const general = hint ?? defaultHint(code, terms, verb, advice);
-  if (!bundledMessage.test(cause)) return `${cause}. ${general}`;
+  const cause = causeOf(line, code);
+  if (!bundledMessage.test(line)) return `${cause}. ${general}`;
+  const [, contents, toDelete] = /^(.*); (to delete the data, .*)$/.exec(cause) ?? [];
+  if (verb === "delete" && contents !== undefined && toDelete !== undefined) {
+    return (
+      `${contents}. ${toKeepData(advice)} ${sentence(toDelete)} No update reaches a ${terms.object} that has been ` +
+      "replaced. Its accesses are already revoked, and pulumi up grants those that the program declares."
+    );
+  }
   // The driver does not know the inputs that choose a name or credentials, so the advice that names them wins.
   const bare = cause.replace(/; ([^;]*another name[^;]*|check the driver's credentials)$/, "");
   if (bare !== cause && code === status.UNAUTHENTICATED) return `${bare}. ${general}`;
@@ -158,6 +176,12 @@ export function withAdvice(
     hint === retry || hint === checkStore || (hint === undefined && codesWithOwnAdvice.includes(code));
   // The clause that names the owner's stack follows a semicolon too, but is no advice.
   return isFiller && /; (?!stack ")/.test(cause) ? `${cause}.` : `${cause}. ${general}`;
+}
+
+/** The cause in one line of a driver's message, without a final period. */
+export function causeOf(line: string, code: number): string {
+  const text = line.trim().replace(/\.$/, "");
+  return text === "" ? "the driver gave no reason" : causeIn(text, code === status.NOT_FOUND);
 }
 
 const codesWithOwnAdvice: readonly number[] = [status.ALREADY_EXISTS, status.FAILED_PRECONDITION];

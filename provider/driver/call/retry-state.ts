@@ -1,6 +1,8 @@
+import { status } from "@grpc/grpc-js";
 import type { CallTarget, ContractTerms, UnaryMethod } from "../../contracts/contract";
-import { codeName, leavesOutcomeUnknown, rpcName } from "./codes";
+import { codeName, leavesOutcomeUnknown, recoveryOf, rpcName } from "./codes";
 import { DriverError, type Failure } from "./driver-error";
+import { causeOf, withAdvice } from "./hints";
 import { wholeSeconds } from "../progress";
 import { AttemptCodes } from "./retry";
 
@@ -16,6 +18,9 @@ type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
 
 /** Default wait for an operation that the driver reports as in progress. */
 const inProgressTimeoutSeconds = 600;
+
+/** The final error has the whole cause. */
+const maximumCauseLength = 300;
 
 /** Tracks the attempts of one call, decides whether to retry, and builds the final error. */
 export class RetryState {
@@ -88,10 +93,18 @@ export class RetryState {
     return this.#codeAllows && failure.issued !== true && failure.final !== true;
   }
 
-  /** A progress line. */
-  describe({ code }: Failure): string {
+  /** The notice of a retry. It is one line that starts with the cause, because Pulumi shows only the start of the last line. */
+  describe({ code, reason, hint, reading }: Failure): string {
+    const { subject, advice } = this.#target;
+    const whole = reason.replace(/\s+/g, " ").trim();
+    const line = whole.length > maximumCauseLength ? `${whole.slice(0, maximumCauseLength)}…` : whole;
+    // Work in progress needs no remedy, and an unspecific error soon ends with its own.
+    const hasRemedy = recoveryOf(code) === "retry" && code !== status.ABORTED && reading?.inProgress !== true;
+    const summary = hasRemedy
+      ? withAdvice(line, { code, hint, advice, terms: this.#terms, verb: this.#method.verb })
+      : `${causeOf(line, code)}.`;
     const time = `${wholeSeconds(this.elapsed)} of ${this.#limitSeconds} s`;
-    return `${rpcName(this.#method)} for ${this.#target.subject}: ${codeName(code)}, attempt ${this.#attempts}, ${time}`;
+    return `${summary} Retrying ${subject} (${rpcName(this.#method)}: ${codeName(code)}, attempt ${this.#attempts}, ${time})`;
   }
 
   error({ failure, driver }: FailedAttempt): DriverError {

@@ -35,6 +35,10 @@ export class ConnectWait {
     return Math.max(this.#started + this.seconds * 1000 - Date.now(), 0);
   }
 
+  get isNoticeDue(): boolean {
+    return this.#progress.isDue(Date.now() - this.#started);
+  }
+
   /** Repeats an attempt while it fails with a ConnectFailure that has the code UNAVAILABLE. */
   async retry<T>(what: string, attempt: () => Promise<T>): Promise<T> {
     let previous: ConnectFailure | undefined;
@@ -46,15 +50,16 @@ export class ConnectWait {
         // The last attempt can run out of time before it learns the cause.
         if (this.left === 0) throw previous?.errorCode === error.errorCode ? previous : error;
         previous = error;
-        await this.pause(`${what}: ${error.detail}`, Math.min(retryInterval, this.left));
+        await this.pause(error.detail, Math.min(retryInterval, this.left), what);
       }
     }
   }
 
-  /** Sleeps until the next poll and periodically reports progress. Without `what`, it is silent. */
-  async pause(what: string | undefined, milliseconds = pollInterval): Promise<void> {
+  /** Sleeps until the next poll and periodically reports progress. Without a cause, it is silent. */
+  async pause(cause: string | undefined, milliseconds = pollInterval, what = "the driver"): Promise<void> {
     const elapsed = Date.now() - this.#started;
-    if (what !== undefined) this.#progress.report(elapsed, `waiting for ${what} … ${wholeSeconds(elapsed)}`);
+    if (cause !== undefined)
+      this.#progress.report(elapsed, `${cause}; waiting for ${what} … ${wholeSeconds(elapsed)}`);
     await sleep(milliseconds);
   }
 }

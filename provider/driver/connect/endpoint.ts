@@ -6,7 +6,7 @@ import { CosiError } from "../../util/errors";
 
 export interface SocketEndpoint {
   readonly kind: "socket";
-  /** Such as `unix:///run/cosi/cosi.sock`. For a tunnel, the Pod that it leads to. */
+  /** Such as `unix:///run/cosi/cosi.sock`. For a socket that we created, the Pod or the command that it leads to. */
   readonly address: string;
   /** The socket's absolute path. */
   readonly path: string;
@@ -31,6 +31,15 @@ export function createSocketPath(name = "driver.sock"): string {
   const parent = resolve(os.tmpdir());
   const fits = Buffer.byteLength(join(parent, "cosi-XXXXXX", name)) <= maximumSocketPathBytes;
   return join(fs.mkdtempSync(join(fits ? parent : "/tmp", "cosi-")), name);
+}
+
+/** Removes the temporary path of a socket that we created from an error of Node or gRPC. */
+export function withoutOwnSocket(text: string, endpoint: Endpoint): string {
+  if (endpoint.kind !== "socket" || endpoint.address.startsWith("unix:")) return text;
+  return [",remote_addr=", " ", ""].reduce(
+    (rest, before) => rest.replaceAll(before + endpoint.path, ""),
+    text,
+  );
 }
 
 interface EndpointRules {

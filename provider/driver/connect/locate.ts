@@ -5,8 +5,14 @@ import type { Channel } from "./channel";
 import { ConnectFailure } from "./connect-failure";
 import type { ConnectWait } from "./connect-wait";
 import { contractOf } from "../../contracts/registry";
-import { parseEndpoint, requireTls, type Endpoint } from "./endpoint";
-import { commandOf, effectiveEndpoint, endpointVariableOf, type ConnectionSettings } from "../settings";
+import { parseEndpoint, requireTls, withoutOwnSocket, type Endpoint } from "./endpoint";
+import {
+  commandOf,
+  describeDriver,
+  effectiveEndpoint,
+  endpointVariableOf,
+  type ConnectionSettings,
+} from "../settings";
 import { outputOf, withCauseFirst, withoutLogLines, type DriverOutput } from "../process/driver-output";
 import { outputMask } from "../secrets/output-mask";
 import { s3Environment } from "../process/s3-environment";
@@ -78,7 +84,7 @@ export async function locateDriver(
       pool.routes.set(driver, route.listen(dirname(driver.endpoint.path)));
     }
     return {
-      endpoint: driver.endpoint,
+      endpoint: { ...driver.endpoint, address: describeDriver(settings) },
       process: driver,
       output: outputOf(mask, driver, settings),
       route: await pool.routes.get(driver),
@@ -128,11 +134,13 @@ export async function untilListening(driver: LocatedDriver, wait: ConnectWait): 
 }
 
 async function untilSocket(driver: LocatedDriver, path: string, wait: ConnectWait): Promise<void> {
+  const { address } = driver.endpoint;
+  const missing = `no socket appeared ${driver.process === undefined ? `at ${path}` : `for ${address}`}`;
   while (!fs.existsSync(path)) {
     throwIfExited(driver);
-    if (wait.left === 0) throw await timeoutFailure(`no socket appeared at ${path}`, driver, wait);
+    if (wait.left === 0) throw await timeoutFailure(missing, driver, wait);
     // The user can do nothing about the socket of a child that is still starting.
-    await wait.pause(driver.process === undefined ? `driver socket ${path}` : undefined);
+    await wait.pause(driver.process === undefined ? `no socket at ${path}` : undefined);
   }
 }
 
@@ -150,7 +158,9 @@ export async function untilReady(channel: Channel, driver: LocatedDriver, wait: 
       throwIfExited(driver);
       const { address } = driver.endpoint;
       if (wait.left === 0) throw await timeoutFailure(`could not connect to ${address}`, driver, wait);
-      await wait.pause(`a connection to ${address}`);
+      // A probe opens a connection, so it runs only for a notice.
+      const cause = wait.isNoticeDue ? await whyUnreachable(driver.endpoint) : undefined;
+      await wait.pause(cause && `${withoutOwnSocket(cause.why, driver.endpoint)} (${address})`);
     }
   }
 }
@@ -163,7 +173,7 @@ async function timeoutFailure(
   const { why, ...more } = (await whyUnreachable(endpoint)) ?? {};
   return new ConnectFailure(
     "DriverUnreachable",
-    `${what} within ${seconds} s${why === undefined ? "" : `: ${why}`}`,
+    `${what} within ${seconds} s${why === undefined ? "" : `: ${withoutOwnSocket(why, endpoint)}`}`,
     more,
   );
 }

@@ -24,15 +24,15 @@ export async function untilSecure(
     if (!isTransient(fault)) throw tlsFailure(endpoint, fault);
     // The last attempt often just times out, so keep the earlier, more specific error.
     if (fault !== timedOut) lastError = fault;
+    // For a host with several addresses, Node's error has a code but no message.
+    const why = lastError.message === "" ? (lastError.code ?? "") : lastError.message;
     if (wait.left === 0) {
-      // For a host with several addresses, Node's error has a code but no message.
-      const why = lastError.message === "" ? (lastError.code ?? "") : lastError.message;
       throw new ConnectFailure(
         "DriverUnreachable",
         `could not connect to ${endpoint.address} within ${wait.seconds} s: ${why}`,
       );
     }
-    await wait.pause(`driver at ${endpoint.address}`);
+    await wait.pause(`${why} (${endpoint.address})`);
   }
 }
 

@@ -44,8 +44,8 @@ export async function requireAdoptable(state: StackState, found: KubernetesObjec
 export function foreignSecretError(found: KubernetesObject): RejectedError {
   const advice =
     obstacleOf(found) ??
-    `Do not delete it. If a Pulumi resource declared it, first ${retainFirst}. Then remove that resource, and set ` +
-      "adoptSecret: true on the component. To leave the Secret as it is, set another secretName.";
+    "To use it, set adoptSecret: true on the component. To leave it as it is, set another secretName. Do not delete " +
+      `it. If a Pulumi resource declared it, first ${retainFirst}. Then remove that resource and adopt the Secret.`;
   return new RejectedError(
     "ForeignObject",
     `${describe(secretKind, found.metadata)} exists and does not belong to this stack. ${advice}`,

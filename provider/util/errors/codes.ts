@@ -29,7 +29,7 @@ interface InputCodes {
 
 /** Drivers */
 interface DriverCodes {
-  /** The driver returned an error, or the connection failed during a call. The first line has the cause and advice, and the last one the RPC and the gRPC code. Fix the cause and run the same command again. */
+  /** The driver returned an error, or the connection failed during a call. The first line has the cause and advice, and the last one the RPC, the gRPC code and the resource. Fix the cause and run the same command again. */
   DriverCallFailed: never;
   /** The driver is not running, listens elsewhere, or its socket is not accessible. Check the endpoint. For a slow start, raise `connectTimeoutSeconds`. */
   DriverUnreachable: never;

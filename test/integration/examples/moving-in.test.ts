@@ -58,7 +58,10 @@ describe("docs/moving-in.md, on a simulated engine", function () {
     it("is adopted and rotated by the steps of the errors [DATA-007]", async () => {
       const before = await secrets();
       const withoutInput = await run(edited(programs.adopted, "adoptSecret: true,", ""), stack.failingUp);
-      assert.match(withoutInput, /\[ForeignObject\].* revert .*retainOnDelete: true.*adoptSecret: true/);
+      assert.match(
+        withoutInput,
+        /\[ForeignObject\].*stack\. To use it, set adoptSecret: true.* revert .*retainOnDelete: true/,
+      );
       assertCode(
         await run(programs.adopted, stack.failingUp),
         "ForeignObject",

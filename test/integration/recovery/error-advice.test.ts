@@ -271,13 +271,24 @@ describe("following an error's advice, with a simulated engine", function () {
       await app.assertRemoved();
     });
 
+    it("DriverCallFailed: keeps a bucket that is not empty with Retain, and grants its access again", async () => {
+      const id = await app.deploy(deleted);
+      const advice =
+        /\] bucket "\S+" is not empty.*To keep the data, set deletionPolicy to "(\w+)".*already revoked/;
+      const deletionPolicy = await app.fails(null, "DriverCallFailed", advice, destroy);
+      await app.up({ deletionPolicy });
+      await app.assertApplication("has its data");
+      await app.up(null, destroy);
+      assert.deepEqual(await server.ids(), [id]);
+    });
+
     it("DriverCallFailed: deletes a replaced bucket once its objects are removed", async () => {
       const id = await app.deploy({ ...deleted, ...unprotected });
       const replaced = { ...deleted, ...unprotected, ...replacing };
       await app.fails(
         replaced,
         "DriverCallFailed",
-        /remove them in the store.*unless the bucket has been replaced/,
+        /remove the objects in the store.*No update reaches a bucket that has been replaced/,
       );
       const secret = await app.secret();
       await bucket.write(secret);

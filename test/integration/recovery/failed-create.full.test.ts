@@ -98,7 +98,7 @@ describe("a resource whose creation failed, on a real API server without a contr
           ? ["the answer is lost", "UNAVAILABLE"]
           : ["not for you", "PERMISSION_DENIED"];
         assert.equal(about.length, 1, `${object}: ${text}`);
-        assert.match(about[0] ?? "", new RegExp(`: ${words}\\. .*\\n *${rpc}: ${code} `));
+        assert.match(about[0] ?? "", new RegExp(`\\] ${words}\\. .*\\n *${rpc}: ${code} `));
       }
     }
   });

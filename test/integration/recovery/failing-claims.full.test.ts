@@ -186,7 +186,7 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       );
       assert.equal(
         countMatches(
-          /^ {4}error: \[DriverCallFailed\] .*: full\. .*\n *DriverCreateBucket: RESOURCE_EXHAUSTED \(\d+ attempts in /,
+          /^ {4}error: \[DriverCallFailed\] full\. .*\n *DriverCreateBucket: RESOURCE_EXHAUSTED \(\d+ attempts in /,
         ),
         2,
       );

@@ -159,7 +159,7 @@ describe("a driver that rejects calls, with the real CLI", function () {
       it(`does not retry after ${what}, and gives a remedy`, () => {
         assert.equal(calls(call), 1);
         const rpc = call.startsWith("grant") ? "DriverGrantBucketAccess" : "DriverCreateBucket";
-        const [error = ""] = errorsWith(printed, `: ${words}. `);
+        const [error = ""] = errorsWith(printed, `] ${words}. `);
         const [first = "", last = ""] = error.split(/\n */);
         assert.ok(first.includes(next), error);
         assert.ok(last.startsWith(`${rpc}: ${code} [`), error);

@@ -119,7 +119,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
     const absent = { code: status.NOT_FOUND, message: "no secret of the administrator" };
     driver.answer("revoke", denied, absent, absent);
     for (const text of [
-      /: no\. .*\n\w+: PERMISSION_DENIED/,
+      /\] no\. .*\n\w+: PERMISSION_DENIED/,
       /no secret.*revokeNotFound.*\n\w+: NOT_FOUND/,
       /no secret.*\n\w+: NOT_FOUND/,
     ]) {
@@ -176,7 +176,7 @@ describe("recovery from the annotations of a killed run (objectstorage.k8s.io/v1
       () =>
         assert.rejects(
           access.create(news),
-          errorWith("DriverCallFailed", /: no\. .*\n\w+: PERMISSION_DENIED/),
+          errorWith("DriverCallFailed", /\] no\. .*\n\w+: PERMISSION_DENIED/),
         ),
       () => failedResource(access.update({ ...outputs, granted: null }, news)),
     ];

@@ -67,7 +67,7 @@ describe("the classes of a sequence's findings", function () {
   it("has a dead end if the advice loses data", async () => {
     const harmful = replacingOutput(
       /(\[DataProtected\] The bucket \S+).*/,
-      "$1: it is not empty; remove them in the store and delete again.",
+      "$1 is not empty; remove them in the store and delete again.",
     );
     assert.deepEqual(await findings(protectedData, harmful), [
       "dead end: the advice of DataProtected does harm: no object is lost unless its owner asked for that",

@@ -167,7 +167,7 @@ describe("a Garage bucket, which is its ID and can have any aliases", () => {
     });
 
     it("is neither returned to a create of the alias, nor deleted by that name", async () => {
-      await assert.rejects(create(owning(alias)), new RegExp(`it is an alias of bucket "${name}"`));
+      await assert.rejects(create(owning(alias)), new RegExp(` is an alias of bucket "${name}"`));
       await assert.rejects(server.client.delete(alias), new RegExp(`alias of Garage's bucket ${id}`));
       await assertHasData();
     });

@@ -12,7 +12,7 @@ async function waits(action: () => Promise<unknown> | undefined): Promise<string
   const lines: string[] = [];
   const write = process.stdout.write.bind(process.stdout);
   process.stdout.write = (text: string | Uint8Array): boolean => {
-    if (!/^(waiting for|Driver\w+ for) /.test(String(text))) return write(text);
+    if (!/waiting for | Retrying /.test(String(text))) return write(text);
     lines.push(String(text).trimEnd());
     return true;
   };
@@ -65,14 +65,14 @@ describe("progress messages", () => {
         Promise.all([connection, child].map((each) => assert.rejects(each.identity(), /no socket appeared/))),
       );
       assert.equal(lines.length, 1);
-      assert.match(lines[0] ?? "", /^waiting for driver socket \/.*\/cosi\.sock … [5-9] s$/);
+      assert.match(lines[0] ?? "", /^no socket at \/.*\/cosi\.sock; waiting for the driver … [5-9] s$/);
     } finally {
       await closeConnections();
       driver.stop();
     }
   });
 
-  it("name the call that is repeated, its code, attempt, budget and cause", async () => {
+  it("start with the cause and the remedy, and end with the call, its code, attempt and budget", async () => {
     const driver = await alwaysOkDriver()
       .on(paths.create, (_, earlier) =>
         earlier > 1 ? answers.created("b1") : { code: status.RESOURCE_EXHAUSTED, message: "slow\ndown" },
@@ -88,7 +88,7 @@ describe("progress messages", () => {
       assert.equal(lines.length, 1);
       assert.match(
         lines[0] ?? "",
-        /^DriverCreateBucket for bucket b1: RESOURCE_EXHAUSTED, attempt 1, \d+ s of 10 s: slow down$/,
+        /^slow down\. Wait for capacity or raise the quota\. Retrying bucket b1 \(DriverCreateBucket: RESOURCE_EXHAUSTED, attempt 1, \d+ s of 10 s\)$/,
       );
     } finally {
       await connection.close();

@@ -209,7 +209,7 @@ describe("Pulumi's host of dynamic providers", () => {
     const access = { ...accessChecked, accountId: "u", granted, drift: null, schemaVersion: 1 };
     const where = `driver ${driverName} at ${driver.endpoint}`;
     const denied = (rpc: string, subject: string) =>
-      `[DriverCallFailed] ${subject}: the driver gave no reason. Grant this permission to the driver's identity in the store.\n` +
+      `[DriverCallFailed] the driver gave no reason. Grant this permission to the driver's identity in the store.\n` +
       `${rpc}: PERMISSION_DENIED [${subject}, ${where}]`;
 
     for (const [call, text] of [
@@ -252,7 +252,7 @@ describe("Pulumi's host of dynamic providers", () => {
       const text = String(error instanceof Error && "details" in error ? error.details : error);
       const errorCode = code === status.ALREADY_EXISTS ? "BucketAlreadyExists" : "DriverCallFailed";
       const [first = "", call = "", ...others] = text.split("\n");
-      assert.match(first, new RegExp(`^\\[${errorCode}\\] bucket fixed: bad luck\\. [A-Z].{20}`));
+      assert.match(first, new RegExp(`^\\[${errorCode}\\] bad luck\\. [A-Z].{20}`));
       assert.ok(call.startsWith(`DriverCreateBucket: ${status[code] ?? "code 77"} `), text);
       assert.match(call, /\[bucket fixed, driver fake\.example\.com at unix:.*\.sock\]$/);
       assert.deepEqual(others, []);
@@ -388,7 +388,7 @@ describe("Pulumi's host of dynamic providers", () => {
     );
     const failure = host.create(inputs).then(() => undefined, failedResourceOf);
     await eventually("the retry is reported", () => host.output.includes("attempt 1"));
-    assert.match(host.output, /UNAVAILABLE, attempt 1, \d+ s of 3600 s: connect ECONNREFUSED\n/);
+    assert.match(host.output, /^connect ECONNREFUSED\. .*UNAVAILABLE, attempt 1, \d+ s of 3600 s\)\n/m);
     await host.cancel();
     // The call may have taken effect, so the bucket stays in the state.
     const failed = await failure;

@@ -78,7 +78,7 @@ forEachContract("after a rejection", (contract) => {
           code,
           "tier=1: no",
         );
-        assert.match(text, new RegExp(`: tier=1: no\\. .*\\n\\w+: ${status[code]} `));
+        assert.match(text, new RegExp(`\\] tier=1: no\\. .*\\n\\w+: ${status[code]} `));
         assert.match(text, say(next));
         const isCorrected = code !== status.PERMISSION_DENIED;
         await nextUp(resource, inputs({ parameters: { tier: isCorrected ? "2" : "1" } }), path);

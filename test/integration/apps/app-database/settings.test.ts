@@ -199,7 +199,7 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
   });
 
   describe("dropOnDelete [DATA-013]", () => {
-    async function assertKept(name: string, reason = /it holds tables/): Promise<void> {
+    async function assertKept(name: string, reason = /" holds tables/): Promise<void> {
       assert.match(await stack.fail([], destroy), reason);
       assert.ok(await stack.exists(name));
     }

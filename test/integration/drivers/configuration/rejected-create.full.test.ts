@@ -37,12 +37,9 @@ describe("a program with a wrong key or backend for MinIO", function () {
       );
       stack.registerSecret("the administrator's secret", store.secretAccessKey);
       const output = await stack.fail(["up", "--yes", "--skip-preview", "--continue-on-error"]);
-      assert.match(output, /cannot create bucket "key-.*127\.0\.0\.1.*Correct WRONG_ACCESS_KEY_ID/);
-      assert.match(
-        output,
-        /cannot create bucket "iam-.*127\.0\.0\.1.*set s3\.backend to minio.*s3\.iamEndpoint/,
-      );
-      assert.match(output, /cannot create bucket "ceph-.*127\.0\.0\.1.*set s3\.backend to "minio"/);
+      assert.match(output, /127\.0\.0\.1.*Correct WRONG_ACCESS_KEY_ID.*\n.*\[bucket key-/);
+      assert.match(output, /127\.0\.0\.1.*set s3\.backend to minio.*s3\.iamEndpoint.*\n.*\[bucket iam-/);
+      assert.match(output, /127\.0\.0\.1.*set s3\.backend to "minio".*\n.*\[bucket ceph-/);
       assert.doesNotMatch(output, /S3_DRIVER_|\{"time":/);
 
       await stack.destroy();

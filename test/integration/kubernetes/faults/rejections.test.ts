@@ -124,7 +124,7 @@ describe("an API server that rejects a write (objectstorage.k8s.io/v1alpha1)", f
       stage === "before" && path.endsWith("/rw/status") ? forbidden : undefined;
     assert.match(
       (await claim.stack.up()).message,
-      /^\[DriverCallFailed\] .*: no keys.*\nDriverGrantBucketAccess: PERMISSION_DENIED/,
+      /^\[DriverCallFailed\] no keys.*\nDriverGrantBucketAccess: PERMISSION_DENIED/,
     );
     world.api.at = () => undefined;
     assertSucceeded(await claim.stack.destroy());

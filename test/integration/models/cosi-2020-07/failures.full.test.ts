@@ -73,7 +73,7 @@ for (const name of ["good", "unmade", "ungranted"]) {
 
   it("reports each failure with its object and the driver's message", () => {
     const message = diagnostics(failed);
-    assertCode(message, "DriverCallFailed", /BucketRequest \S+\/unmade: no such tier/);
+    assertCode(message, "DriverCallFailed", /\] no such tier.*\n.*BucketRequest \S+\/unmade/);
     assert.match(message, /cut.*BucketAccessRequest .*\/ungranted/);
   });
 

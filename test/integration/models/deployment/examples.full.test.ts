@@ -200,7 +200,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
     await admin.remove(env["BUCKET_NAME"] ?? "", "cat");
     const refused = await stack.fail(["destroy", "--yes", "--skip-preview", "--continue-on-error"]);
     assertCode(refused, "DriverCallFailed", /orders.*\n *DriverDeleteDeployment: FAILED_PRECONDITION/);
-    assert.match(refused, /cannot delete database .* drop them as the administrator\.$/m);
+    assert.match(refused, /\] database "\S+" holds tables.* drop them as the administrator\./);
     assert.deepEqual(await contents.databases(), [env["PGDATABASE"]]);
     await assert.rejects(queryAs(env, "SELECT 1"), { code: refusedLogin });
     const texts = await timeline.texts();

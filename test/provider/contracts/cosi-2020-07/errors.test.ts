@@ -120,7 +120,7 @@ describe("the errors of cosi-2020-07", () => {
               assert.equal(error.code, code);
               assert.match(
                 error.message,
-                new RegExp(`: no luck\\. [A-Z].*\\n\\w+: ${status[code] ?? ""} \\(${name}\\) `),
+                new RegExp(`\\] no luck\\. [A-Z].*\\n\\w+: ${status[code] ?? ""} \\(${name}\\) `),
               );
               assert.ok(error.message.includes(`driver ${provisioner} at ${driver.endpoint}`));
             },
@@ -141,7 +141,7 @@ describe("the errors of cosi-2020-07", () => {
             assert.equal(error.code, meaning, status[code]);
             assert.match(
               error.message,
-              new RegExp(`: rpc: ${name}: no luck\\. [A-Z].*\\n\\w+: ${status[meaning] ?? ""} `),
+              new RegExp(`\\] rpc: ${name}: no luck\\. [A-Z].*\\n\\w+: ${status[meaning] ?? ""} `),
             );
           }
         });
@@ -159,7 +159,7 @@ describe("the errors of cosi-2020-07", () => {
           driver.on(paths[rpc], () => ({ code: status.DATA_LOSS, message }));
           const error = await errorOf(calls[rpc]());
           assert.equal(error.code, status.DATA_LOSS, message);
-          assert.ok(error.message.includes(`: ${message}. The driver reports data loss`), error.message);
+          assert.ok(error.message.includes(`] ${message}. The driver reports data loss`), error.message);
         }
       });
 

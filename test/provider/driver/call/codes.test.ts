@@ -88,7 +88,7 @@ forEachContract("what the caller does after a code", (contract) => {
       assert.match(
         message,
         say(
-          /^\[DriverCallFailed\] .*: out to lunch\. .*\nDriverCreateBucket: UNAVAILABLE \((\d+) attempts in 0\.\d s\) /,
+          /^\[DriverCallFailed\] out to lunch\. .*\nDriverCreateBucket: UNAVAILABLE \((\d+) attempts in 0\.\d s\) /,
         ),
       );
       assert.ok(message.includes(`(${times.length} attempts in `), message);
@@ -255,7 +255,7 @@ forEachContract("what the caller does after a code", (contract) => {
     );
     const { message } = await driverError(create());
     assert.ok(
-      say(/^\[DriverCallFailed\] .*: no create\. .*\nDriverCreateBucket: UNIMPLEMENTED \[/).test(message),
+      say(/^\[DriverCallFailed\] no create\. .*\nDriverCreateBucket: UNIMPLEMENTED \[/).test(message),
       message,
     );
     assert.ok(message.includes(`driver ${driverName} at ${driver.endpoint}`), message);
@@ -285,7 +285,7 @@ forEachContract("what the caller does after a code", (contract) => {
           message,
           new RegExp(
             say(
-              `^\\[DriverCallFailed\\] .*: oops 3\\. .*\\nDriverCreateBucket: ${name} \\(3 attempts in \\d+\\.\\d s\\)`,
+              `^\\[DriverCallFailed\\] oops 3\\. .*\\nDriverCreateBucket: ${name} \\(3 attempts in \\d+\\.\\d s\\)`,
             ),
           ),
         );
@@ -313,7 +313,7 @@ forEachContract("what the caller does after a code", (contract) => {
       const { message } = await driverError(create());
       assert.match(
         message,
-        say(/^\[DriverCallFailed\] .*: oops 6\. .*\nDriverCreateBucket: code 99 \(6 attempts in /),
+        say(/^\[DriverCallFailed\] oops 6\. .*\nDriverCreateBucket: code 99 \(6 attempts in /),
       );
     });
 

@@ -41,13 +41,13 @@ describe("a delete in progress", () => {
       const retryState = begun(changes);
       mock.timers.tick(seconds * 1000 - 1);
       assert.equal(retryState.shouldRetry(inProgress, 0), true);
-      assert.match(retryState.describe(inProgress), new RegExp(`${seconds} s of ${seconds} s$`));
+      assert.match(retryState.describe(inProgress), new RegExp(`${seconds} s of ${seconds} s\\)$`));
       mock.timers.tick(2);
       assert.equal(retryState.shouldRetry(inProgress, 0), false);
       const { message } = retryState.error({ failure: inProgress, driver: provisioner, sent: true });
       assert.match(
         message,
-        /^\[DriverCallFailed\] .*: at work\. .*\nDeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\) /,
+        /^\[DriverCallFailed\] at work\. .*\nDeleteBucket: ABORTED \(DELETE_DELETE_INPROGRESS\) /,
       );
     });
   }

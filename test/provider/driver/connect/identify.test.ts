@@ -88,7 +88,7 @@ describe("the driver identity call", () => {
     assert.equal(error.code, status.DEADLINE_EXCEEDED);
     assert.match(
       error.message,
-      /^\[DriverCallFailed\] the driver did not report its name: Deadline exceeded.*\nDriverCreateBucket: DEADLINE_EXCEEDED /,
+      /^\[DriverCallFailed\] Deadline exceeded.*the driver did not report its name.*\nDriverCreateBucket: DEADLINE_EXCEEDED /,
     );
   });
 });

@@ -160,7 +160,7 @@ describe("the error for a started driver that keeps running", function () {
       const lines = "two\nthree\nfour\nfive\nlogin with [secret] failed, tls true";
       const error = `\nLast output:\n${lines}\nDriverCreateBucket: ${name} (3 attempts in `;
       assert.ok(text.includes(error), text);
-      assert.match(text, /: see the log\. .*output below\.\n/);
+      assert.match(text, /\] see the log\. .*output below\.\n/);
     }
     const wordless = await errorOf(create(talker({ says: "the reason", code: status.INTERNAL })));
     assertCode(
@@ -175,7 +175,7 @@ describe("the error for a started driver that keeps running", function () {
     assertCode(
       await errorOf(client.deleteBucket({ bucketId: "b1", context: {} }, target)),
       "DriverCallFailed",
-      /: no\. .*\nLast output:\nthe reason\n\w+: INVALID_ARGUMENT \[bucket b1, /,
+      /\] no\. .*\nLast output:\nthe reason\n\w+: INVALID_ARGUMENT \[bucket b1, /,
       "stored inputs",
       "output below",
     );
@@ -183,7 +183,7 @@ describe("the error for a started driver that keeps running", function () {
 
   it("omits its output for other hints", async () => {
     const connection = talker({ says: "the reason", code: status.PERMISSION_DENIED, words: "no" });
-    assert.match(await errorOf(create(connection)), /: no\. .*\n\w+: PERMISSION_DENIED \[bucket b1, /);
+    assert.match(await errorOf(create(connection)), /\] no\. .*\n\w+: PERMISSION_DENIED \[bucket b1, /);
   });
 
   it("reports empty output and how to enable it if the hint refers to its log [GRPC-062]", async () => {
@@ -222,8 +222,11 @@ describe("the error for a started driver that keeps running", function () {
 
   it("includes its last output if identification fails [GRPC-062] [GRPC-115]", async () => {
     for (const [identity, text] of [
-      [status.INTERNAL, /did not report its name: it failed\. .*\nLast output:\nno store/],
-      [status.UNAVAILABLE, /did not report its name: it failed; .*is running.*\nLast output:\nno store/],
+      [status.INTERNAL, /\] it failed \(the driver did not report its name\)\. .*\nLast output:\nno store/],
+      [
+        status.UNAVAILABLE,
+        /\] it failed \(the driver did not report its name\); .*is running.*\nLast output:\nno store/,
+      ],
     ] as const) {
       const connection = talker(
         { says: "no store", words: "it failed", identity },
@@ -242,8 +245,12 @@ describe("the error for a started driver that keeps running", function () {
       const rejected = talker({ code: status.PERMISSION_DENIED, words });
       const unknown = talker({ identity: status.UNAUTHENTICATED, words });
       const trace = await printed(async () => {
-        assert.ok((await errorOf(create(rejected))).includes(`bucket b1: ${message}. Grant `));
-        assert.ok((await errorOf(create(unknown))).includes(`did not report its name: ${message}. Correct `));
+        assert.ok((await errorOf(create(rejected))).includes(`] ${message}. Grant `));
+        assert.ok(
+          (await errorOf(create(unknown))).includes(
+            `] ${message} (the driver did not report its name). Correct `,
+          ),
+        );
       });
       assert.equal(trace.filter((line) => line.endsWith(`→ "${message}"`)).length, 2, trace.join("\n"));
 

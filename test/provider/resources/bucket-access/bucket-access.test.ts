@@ -279,7 +279,7 @@ forEachContract("BucketAccess", (contract) => {
           assert.match(
             error.message,
             say(
-              /^\[DriverCallFailed\] .*: no such thing\. .*\nDriverGrantBucketAccess: .* \[access photos-rw-.* to bucket/,
+              /^\[DriverCallFailed\] no such thing\. .*\nDriverGrantBucketAccess: .* \[access photos-rw-.* to bucket/,
             ),
           );
           return true;

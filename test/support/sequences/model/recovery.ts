@@ -163,7 +163,7 @@ export function recordHazards(run: Run): void {
     const isReleased = run.result.output.includes(`${partsOf(address)[1]}: is released and keeps`);
     // Without tags, nothing proves that a killed run has created the bucket. So its retry leaves it to the user.
     const isLeftToUser = run.result.output.includes(
-      `"${partsOf(address)[1]}": it already exists, and no ownership record`,
+      `"${partsOf(address)[1]}" already exists, and no ownership record`,
     );
     const isNamed = (hazard: string) =>
       isLeftToUser ||

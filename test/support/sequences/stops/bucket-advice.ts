@@ -279,12 +279,13 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
-    says: /it is not empty.*; remove them|remove the object or its protection, then delete again/,
+    says: /is not empty.*(?:; remove them|or remove the objects in the store)|remove the object or its protection, then delete again/,
     follow: (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket)),
   },
   {
-    says: /cannot delete bucket "([^"]+)".* to keep (?:it|the bucket), remove the resource with pulumi state delete/,
-    async follow(user, name) {
+    says: / to keep (?:it|the bucket), remove the resource with pulumi state delete.*\n.*DeleteBucket: /,
+    async follow(user) {
+      const name = bucketNameIn(user.stop.error);
       const { program, state } = user.session.model;
       const isNeeded = ownBucketsIn(user).every(
         (address) =>
@@ -301,7 +302,7 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
-    says: /cannot delete bucket .* delete it in the store/,
+    says: / delete it in the store.*\n.*DeleteBucket: /,
     follow: (user) => giveUpData(user, (store, bucket) => store.deleteBucket(bucket)),
   },
   {
