@@ -64,7 +64,7 @@ const riskySettings: Readonly<Record<RiskyField, RiskySetting>> = {
     category: "access-widening",
     what: (bucket) => `the policy of ${bucket} may allow more access`,
     isRisky: (previous, next) =>
-      containsHidden([previous, next]) || isWiderPolicy(policyText(previous), policyText(next)),
+      containsHidden([previous, next]) || isWiderPolicy(readable(previous) ?? "", readable(next) ?? ""),
   },
 };
 
@@ -178,9 +178,4 @@ function weakensLock(previous: unknown, next: unknown): boolean {
 
 function mayBeTrue(value: unknown): boolean {
   return value === true || isHidden(value);
-}
-
-/** `${bucket}` has the same value in both policies, unlike a policy variable. */
-function policyText(policy: unknown): string {
-  return (readable(policy) ?? "").replaceAll("${bucket}", "<bucket>");
 }

@@ -14,8 +14,9 @@ export function isWiderPolicy(before: string, after: string): boolean {
   );
 }
 
+/** `${bucket}` has the same value in both policies, unlike a policy variable. */
 function statementsIn(text: string): readonly Statement[] | undefined {
-  return text === "" ? [] : parseStatements(text);
+  return text === "" ? [] : parseStatements(text.replaceAll("${bucket}", "<bucket>"));
 }
 
 function denies(statement: Statement): boolean {

@@ -2,6 +2,7 @@ import { BucketSettings } from "../../../gen/extension.v1/pulumicosi/extension/v
 import { billionthsOf } from "../../util/quantity";
 import { isRecord, tryParseJson } from "../../util/values";
 import type { SettingField, WireSettings } from "./fields";
+import { policyFor } from "./policy";
 import { settingTable, withoutEmptyMembers } from "./setting-table";
 import type { Settings } from "./settings";
 
@@ -14,7 +15,7 @@ export function toWire(settings: Settings, bucketId: string): WireSettings {
     lifecycleRules: (lifecycleRules ?? []).map((rule) => ({ ...rule, disabled: rule.enabled === false })),
     maxSize: bytesOf(quota?.maxSize ?? "0"),
     maxObjects: quota?.maxObjects ?? 0,
-    policy: policyOf(settings).replaceAll("${bucket}", () => JSON.stringify(bucketId).slice(1, -1)),
+    policy: policyFor(bucketId, policyOf(settings)),
   });
 }
 

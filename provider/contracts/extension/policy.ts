@@ -3,6 +3,11 @@ import { unordered } from "./unordered";
 
 type Statement = Readonly<Record<string, unknown>>;
 
+/** Replaces the placeholder `${bucket}` in the JSON text of a policy. */
+export function policyFor(bucketId: string, policy: string): string {
+  return policy.replaceAll("${bucket}", () => JSON.stringify(bucketId).slice(1, -1));
+}
+
 /** A bucket policy without the differences that stores introduce when they rewrite one. */
 export function normalizedPolicy(policy: string): unknown {
   return isRecord(tryParseJson(policy)) ? JSON.parse(policy, normalize) : policy;

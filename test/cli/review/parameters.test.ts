@@ -85,6 +85,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy(given("{"), given(policy(everybody))), wider, "what was may have been less");
     });
 
+    it("are compared with the same bucket for ${bucket} in both policies", () => {
+      const on = (objects: string) => ({
+        bucketPolicy: policy({ Resource: `arn:aws:s3:::\${bucket}/${objects}` }),
+      });
+      assert.deepEqual(foundBy(on("*"), on("public/*")), []);
+      assert.deepEqual(foundBy(on("public/*"), on("*")), wider);
+    });
+
     it("count as the worst case if the preview hides them, and are not printed", () => {
       for (const hidden of ["[secret]", secretOfState, unknownText]) {
         assert.deepEqual(foundBy({}, { bucketLifecycle: hidden }), loss);

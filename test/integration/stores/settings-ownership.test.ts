@@ -346,7 +346,7 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
     });
 
     it("is named with its parameters if it is retained, but not with what another resource declares", async () => {
-      const parameters = { bucketPolicy: policy.replace("${bucket}", Bucket) };
+      const parameters = { bucketPolicy: policy };
       const [state] = await apply(undefined, owner({ lifecycleRules, versioning: true }, { parameters }));
       beginRun();
       await apply(undefined, adopter({ lifecycleRules }));

@@ -331,10 +331,7 @@ for (const storeName of STORE_NAMES) {
     for (const route of storeName === "garage" ? [] : ["setting", "parameter"]) {
       it(`warns of a Deny in the policy ${route} unless the store applies it to keys [DATA-012]`, async () => {
         const denial = { ...publicRead, Effect: "Deny", Action: "s3:DeleteObject" };
-        const policy = JSON.stringify({ Version: "2012-10-17", Statement: [denial] }).replace(
-          "${bucket}",
-          name,
-        );
+        const policy = JSON.stringify({ Version: "2012-10-17", Statement: [denial] });
         if (route === "parameter") inputs["parameters"] = { bucketPolicy: policy };
         const warnings = await printed(() => create(route === "setting" ? { policy } : undefined));
         const s3 = s3Client(await server.grant(name, name));

@@ -282,6 +282,10 @@ describe("the rule cosi-no-anonymous-write", () => {
         /parameters\.bucketPolicy is a public bucket policy, which lets anyone write/,
         /explicit principals/,
       ],
+      "a bucket policy for any bucket of a class by which anybody puts objects": [
+        withPolicy({ ...anybody, Action: "s3:PutObject", Resource: "arn:aws:s3:::${bucket}/*" }),
+        /parameters\.bucketPolicy is a public bucket policy, which lets anyone write/,
+      ],
       "a bucket policy by which anybody does all": [withPolicy({ ...anybody, Action: "s3:*" })],
       "a bucket policy for AWS *": [
         withPolicy({ ...anybody, Principal: { AWS: ["*"] }, Action: "s3:DeleteObject" }),

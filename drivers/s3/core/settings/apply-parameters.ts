@@ -1,5 +1,6 @@
 import { BucketSettings as WireSettings } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { type SettingField, settingFields } from "../../../../provider/contracts/extension/fields";
+import { policyFor } from "../../../../provider/contracts/extension/policy";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import type { Backend } from "../backend";
 import type { BucketSettings } from "./bucket-settings";
@@ -32,7 +33,7 @@ export async function applyParameters(
   const { rules, warnings } = withoutIdleActions(lifecycle ?? [], backend.unsupported);
   const limits = { maxSize: Number(quota?.bytes ?? 0), maxObjects: Number(maxObjects ?? 0) };
   const wanted = {
-    ...WireSettings.fromPartial({ versioning: true, policy: policy ?? "", ...limits }),
+    ...WireSettings.fromPartial({ versioning: true, policy: policyFor(bucket, policy ?? ""), ...limits }),
     lifecycleRules: { rules },
   };
   const invalid = (field: SettingField, reason: string) =>

@@ -157,6 +157,14 @@ describe("the settings pipeline, on a fake store that drops or rewrites what it 
       assert.match((await update("policy", { policy: policy.replace("0.1", "0.2") })).join(), /other values/);
     });
 
+    it("replaces ${bucket} in the parameter, also in a repeated create", async () => {
+      for (const address of ["10.0.0.1", "10.0.0.2"]) {
+        const expected = policy.replace("10.0.0.1", address);
+        await create({ bucketPolicy: expected.replace("photos", "${bucket}") });
+        assert.equal(documents["policy"], expected);
+      }
+    });
+
     it("applies the parameter without the permission to read policies", async () => {
       fault = (request) => (request === "GET policy" ? storeError(403, "AccessDenied") : undefined);
       await create({ bucketPolicy: policy });
