@@ -1,3 +1,4 @@
+import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
@@ -18,9 +19,11 @@ export interface InstallationProblem {
 /** Compares this copy of the package with the one that Pulumi loads the providers from. */
 export function installationProblem(): InstallationProblem | undefined {
   const found = versionInFolder("pulumi-cosi");
-  const remedy = `Copy ${packageTarball()} there and run: npm install ./${packageTarball()} @pulumi/pulumi`;
+  const install = `${packageTarball()} there and run: npm install ./${packageTarball()} @pulumi/pulumi`;
   if (found === undefined || versionInFolder("@pulumi/pulumi") === undefined) {
     const missing = found === undefined ? "pulumi-cosi" : "@pulumi/pulumi";
+    // In a new checkout of a YAML project, `pulumi install` does not install the project's own package.json.
+    const remedy = isListed(missing) ? "Its package.json lists it, so run npm ci there." : `Copy ${install}`;
     return {
       isMissing: true,
       text: `Pulumi loads ${missing} from ${folder}, where it is not installed. ${remedy}`,
@@ -29,7 +32,7 @@ export function installationProblem(): InstallationProblem | undefined {
   if (found === packageVersion()) return undefined;
   return {
     isMissing: false,
-    text: `Pulumi loads pulumi-cosi ${found} from ${folder}, but the component uses ${packageVersion()}. ${remedy}`,
+    text: `Pulumi loads pulumi-cosi ${found} from ${folder}, but the component uses ${packageVersion()}. Copy ${install}`,
   };
 }
 
@@ -51,6 +54,15 @@ export function checkInstallation(resource: string): void {
     void pulumi.log.warn(message);
   }
   isChecked = true;
+}
+
+function isListed(name: string): boolean {
+  try {
+    const manifest = readRecord(JSON.parse(readFileSync(path.join(folder, "package.json"), "utf8")));
+    return ["dependencies", "devDependencies"].some((field) => name in readRecord(manifest[field]));
+  } catch {
+    return false;
+  }
 }
 
 function versionInFolder(name: string): string | undefined {

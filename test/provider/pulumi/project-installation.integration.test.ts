@@ -3,6 +3,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { packageTarball, packageVersion } from "../../../provider/util/package-info";
 import { runProgram } from "../../support/packaging/installed-package";
+import { withoutNpmSettings } from "../../support/packaging/package-manager";
 import { temporaryFolder } from "../../tools/fixtures/temporary-folder";
 
 const repository = path.join(__dirname, "..", "..", "..");
@@ -42,6 +43,33 @@ describe("the installation in the program's folder", () => {
     assert.notEqual(code, 0);
     assert.match(text, /\[IncompleteInstallation\] Driver one: Pulumi loads pulumi-cosi from /);
     assert.ok(text.includes(`npm install ./${packageTarball()} @pulumi/pulumi`), text);
+  });
+
+  it("advises npm ci in a checkout that lists the package, which then installs it", async () => {
+    const dependencies = { "pulumi-cosi": "file:fake-cosi", "@pulumi/pulumi": "file:fake-sdk" };
+    const files = {
+      "package.json": { dependencies },
+      "fake-cosi/package.json": { name: "pulumi-cosi", version: packageVersion() },
+      "fake-sdk/package.json": { name: "@pulumi/pulumi", version: sdk["@pulumi/pulumi"] },
+    };
+    for (const [file, content] of Object.entries(files)) {
+      fs.mkdirSync(path.dirname(path.join(folder(), file)), { recursive: true });
+      fs.writeFileSync(path.join(folder(), file), JSON.stringify(content));
+    }
+    const npm = async (...args: string[]) => {
+      const env = withoutNpmSettings(process.env);
+      const { code, text } = await runProgram("npm", [...args, "--offline"], { cwd: folder(), env });
+      assert.equal(code, 0, text);
+    };
+    await npm("install", "--package-lock-only");
+    const { text } = await declare(component, {});
+    assert.match(
+      text,
+      /\[IncompleteInstallation\] .* not installed\. Its package.json lists it, so run npm ci/,
+    );
+    await npm("ci");
+    const after = await declare(component, {});
+    assert.deepEqual([after.code, after.text], [0, ""]);
   });
 
   it("stops a component package if Pulumi's SDK is missing", async () => {
