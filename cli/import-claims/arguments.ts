@@ -2,8 +2,14 @@ import { parseEndpoint } from "../../provider/driver/connect/endpoint";
 import { errorText } from "../../provider/util/error-text";
 import { UsageError, parseFlags } from "../usage-error";
 
-/** The driver that the program will call. */
-export interface ImportedDriver {
+/** The arguments of the program's Driver. */
+export type ImportedDriver = BundledDriver | RunningDriver;
+
+interface BundledDriver {
+  readonly s3: { readonly endpoint: string; readonly credentialsFromEnv: string };
+}
+
+interface RunningDriver {
   readonly endpoint: string;
   /** Enables TLS with Node's default CAs for a network endpoint. */
   readonly tls?: Readonly<Record<string, never>>;
@@ -70,9 +76,11 @@ function parseDriver(
   if (mode !== "direct") throw new UsageError(`--mode is ${JSON.stringify(mode)}. Use direct or controller.`);
   if (address === undefined) {
     throw new UsageError(
-      "--endpoint is required in direct mode, for example --endpoint unix:///path/driver.sock.",
+      "--endpoint is required in direct mode. Pass the store's address, such as --endpoint https://s3.example.com, " +
+        "or that of a running COSI driver, such as unix:///path/driver.sock.",
     );
   }
+  if (/^https?:/i.test(address)) return bundledDriver(address, driverName);
   try {
     const { kind } = parseEndpoint(address);
     return {
@@ -83,4 +91,13 @@ function parseDriver(
   } catch (error) {
     throw new UsageError(errorText(error));
   }
+}
+
+function bundledDriver(address: string, driverName: string | undefined): BundledDriver {
+  if (driverName !== undefined) throw new UsageError("--driver-name cannot be used with a store's address.");
+  const url = URL.parse(address);
+  // The address is not quoted, because it may contain a password.
+  if (url === null || url.href !== `${url.origin}/`)
+    throw new UsageError("--endpoint must be a URL of the form https://host[:port] or http://host[:port].");
+  return { s3: { endpoint: url.origin, credentialsFromEnv: "STORE" } };
 }

@@ -1,7 +1,7 @@
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { InputError, limitsText, maxListMiB, readFileText } from "../input";
-import { printable } from "../printable";
+import { oneLine, printable } from "../printable";
 import { installStep, type WrittenProject } from "../project-folder";
 import { UsageError } from "../usage-error";
 import { readImportArguments, type ImportArguments } from "./arguments";
@@ -13,17 +13,18 @@ import { writeProject } from "./project";
 
 const help = `pulumi-cosi import-claims: generate a Pulumi program that adopts existing claims
 
-  kubectl get obc -A -o json | pulumi-cosi import-claims --endpoint unix:///run/cosi/cosi.sock --out claims
+  kubectl get obc -A -o json | pulumi-cosi import-claims --endpoint https://s3.example.com --out claims
   kubectl get bucketclaims,bucketaccesses -A -o json | pulumi-cosi import-claims --mode controller --out claims
-  pulumi-cosi import-claims claims.json --endpoint unix:///run/cosi/cosi.sock --out claims [options]
+  pulumi-cosi import-claims claims.json --endpoint https://s3.example.com --out claims [options]
 
 Writes claims.json, index.ts, Pulumi.yaml, package.json and tsconfig.json. It contacts no cluster or store and ignores
 Secrets. Adopted buckets are never deleted, and their keys are never revoked.
 
   --mode <mode>              direct (default): adopt ObjectBucketClaims whose operator is stopped
                              controller: adopt ObjectBucketClaims and COSI claims while their controller keeps running
-  --endpoint <address>       Driver endpoint: unix:///path/driver.sock, or dns:///host:port with TLS
-  --driver-name <name>       Expected driver name (default: the name reported on the first update)
+  --endpoint <address>       The store's address, https://host[:port]. The program then starts the bundled S3 driver
+                             Or a running COSI driver: unix:///path/driver.sock, or dns:///host:port with TLS
+  --driver-name <name>       Expected name of a running driver (default: the name reported on the first update)
   --out <folder>             Output folder. It must not contain claims.json or another project
   --class <name>             Only import claims of this class (repeatable)
   --object-buckets <file>    Output of kubectl get ob -o json, to check each claim's ObjectBucket
@@ -71,8 +72,8 @@ async function runImport(options: ImportArguments, terminal: Terminal): Promise<
       `${claims.source} has no ObjectBucketClaim${driver ? "" : " or BucketClaim"}${wanted}, so no program is written`,
     );
   }
-  for (const text of warnings) terminal.err(`warning: ${printable(text)}\n`);
-  for (const { claim, reason } of skipped) terminal.err(printable(`left out: ${claim} ${reason}\n`));
+  for (const text of oneLine(warnings)) terminal.err(`warning: ${printable(text)}\n`);
+  for (const { claim, reason } of oneLine(skipped)) terminal.err(printable(`left out: ${claim} ${reason}\n`));
   if (count > 0) {
     terminal.out(
       summary(options, writeProject(folder, driver, imported, cosi?.imported), count, skipped.length, lists),
@@ -97,9 +98,18 @@ function summary(
     "pulumi up removes the claims that the program does not declare.",
     driver ? "Stop the operator that serves these claims." : "Keep the controller or operator running.",
     installStep(),
+    ...credentialsStep(driver),
     "Then run pulumi stack init prod, pulumi up and pulumi preview --expect-no-changes.",
     "",
   ].join("\n");
+}
+
+function credentialsStep(driver: ImportArguments["driver"]): string[] {
+  if (driver === undefined || !("s3" in driver)) return [];
+  const prefix = driver.s3.credentialsFromEnv;
+  return [
+    `Set ${prefix}_ACCESS_KEY_ID and ${prefix}_SECRET_ACCESS_KEY to the key of the store's administrator.`,
+  ];
 }
 
 function uncheckedKinds({ objectBuckets, storageClasses }: ClusterLists): string[] {

@@ -733,8 +733,39 @@ describe("pulumi-cosi import-claims", () => {
     assert.deepEqual(written().driver, { endpoint: network, tls: {} });
   });
 
+  it("writes the bundled driver for a store's address, and names its variables", async () => {
+    const result = await run(["--endpoint", "https://s3.example.com:8443/", "--out", out], whole);
+    assert.deepEqual(written().driver, {
+      s3: { endpoint: "https://s3.example.com:8443", credentialsFromEnv: "STORE" },
+    });
+    assert.match(result.out, /Set STORE_ACCESS_KEY_ID and STORE_SECRET_ACCESS_KEY/);
+  });
+
+  it("keeps a line break in a claim's fields from starting a line of output", async () => {
+    const forged = "x\nleft out: forged";
+    const { err } = await imported([
+      changed(obcOf(rookClaim), { spec: { objectBucketName: forged } }),
+      changed(obcOf(albums), { spec: { additionalConfig: { [forged]: 1 } } }),
+    ]);
+    assert.match(err, /^warning: .*x\\u\{a\}left out: forged.*\nleft out: .*x\\u\{a\}left out: forged.*\n$/);
+  });
+
   const wrong: readonly [string, readonly string[], string | undefined, number, RegExp][] = [
-    ["no driver", ["--out", "x"], "{}", 2, /--endpoint is required/],
+    ["no driver", ["--out", "x"], "{}", 2, /--endpoint is required.* store's address.* https:.* unix:/],
+    [
+      "a store's address with a password, without printing it",
+      ["--endpoint", "https://admin:hush@s3.example.com", "--out", "x"],
+      "{}",
+      2,
+      /^(?!.*hush).*must be a URL of the form/s,
+    ],
+    [
+      "a driver name with a store's address",
+      ["--endpoint", "https://s3.example.com", "--driver-name", "ceph", "--out", "x"],
+      "{}",
+      2,
+      /--driver-name cannot be used/,
+    ],
     ["an unknown mode", ["--mode", "auto", "--out", "x"], "{}", 2, /--mode is "auto"/],
     [
       "a driver in controller mode",
