@@ -46,7 +46,6 @@ export interface Schema {
   displayName: string;
   description: string;
   keywords: string[];
-  license: string;
   meta: { moduleFormat: string };
   language: typeof language;
   config: Record<string, never>;
@@ -89,7 +88,7 @@ export function schemaOfClasses(): Schema {
     displayName: "COSI",
     description: "Buckets and databases through any driver of the Container Object Storage Interface",
     keywords: ["cosi", "object-storage", "s3", "category/infrastructure"],
-    license: "Apache-2.0",
+    // No `license`: Pulumi's Python generator writes it as a TOML table, which setuptools has deprecated.
     meta: { moduleFormat },
     language,
     config: {},

@@ -39,6 +39,10 @@ describe("the schema for other languages", () => {
     assert.deepEqual(schema, written);
   });
 
+  it("has no license, which a Python SDK would get in a form that setuptools has deprecated", () => {
+    assert.ok(!("license" in schema));
+  });
+
   for (const { type, alternativeNames } of describedResources) {
     it(`declares and describes every argument of ${type}`, () => {
       const { inputProperties } = resource(written, type);
