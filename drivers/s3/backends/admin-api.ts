@@ -3,6 +3,7 @@ import { buffer } from "node:stream/consumers";
 import { isRecord, tryParseRecord } from "../../../provider/util/values";
 import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
+import { NotFromStoreError } from "../core/endpoint-faults";
 import type { Store } from "../core/store";
 import { traced } from "../core/store-error";
 
@@ -32,16 +33,6 @@ class AdminError extends Error {
     super(typeof message === "string" ? message : "");
     this.name = typeof code === "string" ? code : "UnexpectedResponse";
     this.$metadata = { httpStatusCode: status };
-  }
-}
-
-/** A page or a 404 from a proxy, which proves nothing about the store. */
-export class NotFromStoreError extends DriverError {
-  constructor(endpoint: string, path: string) {
-    super(
-      "unavailable",
-      `the response of ${endpoint} to ${path} is not from a store; check that the store is running and routed there`,
-    );
   }
 }
 
@@ -100,7 +91,6 @@ export class AdminApi {
       const { config } = this.store.s3;
       const { protocol, hostname, host, port } = new URL(this.endpoint);
       const headers: Record<string, string> = { host };
-      if (method !== "GET") headers["content-length"] = String(Buffer.byteLength(body ?? ""));
       if (Buffer.isBuffer(body)) headers["content-type"] = "application/octet-stream";
       if (typeof this.authentication === "object")
         headers["authorization"] = `Bearer ${this.authentication.token}`;
@@ -119,6 +109,9 @@ export class AdminApi {
         this.authentication === "sigv4"
           ? await (await config.signer()).sign(unsigned, { signingDate })
           : unsigned;
+      // It stays out of the signature, because a proxy may drop it.
+      if (method === "PUT" || method === "POST")
+        request.headers["content-length"] = String(Buffer.byteLength(body ?? ""));
       const { response } = (await config.requestHandler.handle(request)) as {
         response: { statusCode: number; headers: Record<string, string>; body: Readable };
       };

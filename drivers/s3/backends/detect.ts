@@ -3,9 +3,10 @@ import { tryParseRecord } from "../../../provider/util/values";
 import { isMisconfiguration } from "../../common/calls/misconfiguration";
 import { DriverError } from "../../common/driver-error";
 import { quote, shorten } from "../../common/text";
+import { NotFromStoreError, PageRedirectError } from "../core/endpoint-faults";
 import { kindOf } from "../core/store-error";
 import { intentUserName } from "../core/user-names";
-import { type AdminApi, NotFromStoreError, member } from "./admin-api";
+import { type AdminApi, member } from "./admin-api";
 import type { BackendContext } from "./context";
 
 /** A kind of store, by its admin API. */
@@ -37,7 +38,7 @@ export async function detect(context: BackendContext, api: AdminApi): Promise<De
 async function probeAdminApis({ config }: BackendContext, api: AdminApi): Promise<Detected | undefined> {
   const probe = (...request: Parameters<AdminApi["probe"]>) =>
     api.probe(...request).catch((error: unknown) => {
-      if (!(error instanceof NotFromStoreError)) throw error;
+      if (!(error instanceof NotFromStoreError || error instanceof PageRedirectError)) throw error;
       return undefined;
     });
   const { body: minio, server } = (await probe("/minio/admin/v3/info")) ?? {};

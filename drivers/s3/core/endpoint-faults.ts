@@ -1,6 +1,8 @@
-// Recognizes the faults of an endpoint that no retry cures. None of these requests has reached the store's API.
+// Recognizes the requests that have not reached the store's API. A `MisconfiguredError` is a fault that no retry cures.
 import { isUntrustedCertificate } from "../../../provider/util/tls-trust";
 import { MisconfiguredError } from "../../common/calls/misconfiguration";
+import { DriverError } from "../../common/driver-error";
+import { shorten } from "../../common/text";
 
 /** Where a request was sent. */
 export interface Endpoint {
@@ -8,6 +10,19 @@ export interface Endpoint {
   /** The variable that sets the URL. */
   readonly variable: string;
 }
+
+/** A page or a 404 from a proxy, which proves nothing about the store. */
+export class NotFromStoreError extends DriverError {
+  constructor(endpoint: string, path: string) {
+    super(
+      "unavailable",
+      `the response of ${endpoint} to ${path} is not from a store; check that the store is running and routed there`,
+    );
+  }
+}
+
+/** A redirect to another path, such as a login page. A proxy may apply it only to the paths of an admin API. */
+export class PageRedirectError extends MisconfiguredError {}
 
 /** Returns undefined for a connection error that may be temporary. */
 export function connectionFault(
@@ -58,4 +73,37 @@ export function responseFault(
   )
     return new MisconfiguredError(`${origin} requires TLS; change the scheme of ${variable} to https://`);
   return undefined;
+}
+
+/** Returns undefined unless a proxy redirects the request. A store's own redirect names a region, and has an error code. */
+export function redirectFault(
+  { origin, variable }: Endpoint,
+  path: string,
+  {
+    statusCode,
+    headers,
+  }: { readonly statusCode: number; readonly headers: Readonly<Record<string, string>> },
+): MisconfiguredError | undefined {
+  const { location, "x-amz-request-id": requestId } = headers;
+  if (statusCode < 300 || statusCode >= 400 || location === undefined || requestId !== undefined)
+    return undefined;
+  const target = URL.parse(location, origin);
+  if (target === null) return undefined;
+  // The query is left out, because it can contain a token.
+  const redirects = (address: string) => `${origin} redirects to ${shorten(address, 200)}`;
+  if (target.origin !== origin && target.pathname === path) {
+    return new MisconfiguredError(
+      `${redirects(target.origin)}; if that is the store, use its scheme, host and port in ${variable}`,
+    );
+  }
+  return new PageRedirectError(
+    `${redirects(target.origin + target.pathname)}; set ${variable} to the store's API, or exempt that from the proxy's login`,
+  );
+}
+
+/** True for a web page whose status would count as the store's success, or as a feature that it lacks. */
+export function isMisleadingPage(statusCode: number, body: string): boolean {
+  return (
+    (statusCode < 300 || statusCode === 405 || statusCode === 501) && /^\s*<(!doctype )?html/i.test(body)
+  );
 }

@@ -6,7 +6,14 @@ import { trusting } from "../../../provider/util/tls-trust";
 import { MisconfiguredError, StoreWrites } from "../../common/calls/misconfiguration";
 import type { Environment } from "../../common/environment";
 import type { StoreConfig } from "../config";
-import { connectionFault, type Endpoint, responseFault } from "./endpoint-faults";
+import {
+  connectionFault,
+  type Endpoint,
+  isMisleadingPage,
+  NotFromStoreError,
+  redirectFault,
+  responseFault,
+} from "./endpoint-faults";
 
 /** Sends HTTP requests to a store, for the SDK's clients and for admin API clients. */
 export type RequestHandler = Pick<NodeHttpHandler, "handle" | "destroy">;
@@ -62,9 +69,8 @@ export function createRequestHandler(
       let isWrite = !["GET", "HEAD"].includes(request.method);
       const endpoint = endpointOf(request, endpoints);
       try {
-        return {
-          response: await unlessWrongEndpoint(endpoint, (await handler.handle(request, options)).response),
-        };
+        const { response } = await handler.handle(request, options);
+        return { response: await unlessWrongEndpoint(endpoint, request.path, response) };
       } catch (error) {
         const fault = error instanceof MisconfiguredError ? error : connectionFault(endpoint, error);
         isWrite &&= fault === undefined;
@@ -79,16 +85,23 @@ export function createRequestHandler(
   };
 }
 
-/** @throws MisconfiguredError if the response shows that the endpoint is not the store's API. */
-async function unlessWrongEndpoint(endpoint: Endpoint, response: Response): Promise<Response> {
+/** @throws MisconfiguredError or NotFromStoreError if the response is not from the store's API. */
+async function unlessWrongEndpoint(endpoint: Endpoint, path: string, response: Response): Promise<Response> {
+  const { statusCode, headers } = response;
   const body = response.body as Readable;
-  const rejection = response.statusCode === 400 ? await buffer(body) : undefined;
-  const fault = responseFault(endpoint, response.headers["server"], String(rejection ?? ""));
+  // Some stores also declare their own responses as HTML.
+  const isRead = statusCode === 400 || headers["content-type"]?.startsWith("text/html") === true;
+  const content = isRead ? await buffer(body) : undefined;
+  const text = String(content ?? "");
+  const fault: Error | undefined =
+    responseFault(endpoint, headers["server"], statusCode === 400 ? text : "") ??
+    redirectFault(endpoint, path, response) ??
+    (isMisleadingPage(statusCode, text) ? new NotFromStoreError(endpoint.origin, path) : undefined);
   if (fault !== undefined) {
     body.destroy();
     throw fault;
   }
-  if (rejection !== undefined) response.body = Readable.from([rejection], { objectMode: false });
+  if (content !== undefined) response.body = Readable.from([content], { objectMode: false });
   return response;
 }
 

@@ -2,6 +2,7 @@ import { IAMClient } from "@aws-sdk/client-iam";
 import { S3Client } from "@aws-sdk/client-s3";
 import { createHash, getFips } from "node:crypto";
 import { errorText } from "../../../provider/util/error-text";
+import { signOnlyRequiredHeaders } from "../../../provider/util/signed-headers";
 import { ConfigError } from "../../common/environment";
 import { iamRegion } from "../aws-partition";
 import type { StoreConfig, StoreCredentials } from "../config";
@@ -57,6 +58,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
       },
       { step: "build", name: "contentMd5" },
     );
+    signOnlyRequiredHeaders(client);
     return client;
   };
   const iam = (attempts: Attempts) => {
@@ -70,6 +72,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
       (next, context) => (args) => traced(log, context.commandName, config.iamEndpoint, () => next(args)),
       { step: "initialize", name: "logRequest" },
     );
+    signOnlyRequiredHeaders(client);
     return client;
   };
   const several = { maxAttempts: 3 };

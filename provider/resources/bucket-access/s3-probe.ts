@@ -1,6 +1,7 @@
 import { readFile } from "node:fs/promises";
 import { errorText } from "../../util/error-text";
 import { environmentProxy } from "../../util/proxy-environment";
+import { signOnlyRequiredHeaders } from "../../util/signed-headers";
 import { trusting } from "../../util/tls-trust";
 
 export interface ProbeTarget {
@@ -57,6 +58,7 @@ export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
       useFipsEndpoint: false,
       useDualstackEndpoint: false,
     });
+    signOnlyRequiredHeaders(client);
     const list = new ListObjectsV2Command({ Bucket: target.bucket, Prefix: target.prefix, MaxKeys: 1 });
     const { Name } = await client.send(list, {
       abortSignal: AbortSignal.timeout(timeoutMilliseconds),

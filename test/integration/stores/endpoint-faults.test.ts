@@ -92,6 +92,26 @@ describe("a wrong store endpoint", function () {
       return assertFailsAtOnce({ endpoint: plain.endpoint }, /change the scheme of s3\.endpoint to https:/);
     });
 
+    for (const backend of [undefined, "s3"]) {
+      it(`fails at once on a redirect to HTTPS, with the backend ${backend ?? "detected"}`, async () => {
+        plain.answer = ({ url }) => ({ status: 308, headers: { location: secure.endpoint + url }, body: "" });
+        const remedy = new RegExp(`redirects to ${secure.endpoint};.* in s3\\.endpoint`);
+        await assertFailsAtOnce({ endpoint: plain.endpoint, backend }, remedy);
+      });
+    }
+
+    it("fails at once on a redirect to a login page, unless only the admin paths have one", async () => {
+      const login = { status: 302, headers: { location: `${secure.endpoint}/login?state=token` }, body: "" };
+      plain.answer = () => login;
+      await assertFailsAtOnce(
+        { endpoint: plain.endpoint },
+        /redirects to https:\S+\/login; set s3\.endpoint/,
+      );
+      plain.answer = (request) => (request.url.includes("/admin/") ? login : small.answer(request));
+      await create({ endpoint: plain.endpoint });
+      assert.ok(small.buckets.has("scans"));
+    });
+
     it("names the input of the endpoint that is wrong", () =>
       assertFailsAtOnce(
         { endpoint: plain.endpoint, iamEndpoint: plain.endpoint.replace("http:", "https:") },

@@ -1,3 +1,4 @@
+import { DeleteUserCommand } from "@aws-sdk/client-iam";
 import { DeleteObjectsCommand, HeadBucketCommand, S3Client } from "@aws-sdk/client-s3";
 import { status } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
@@ -5,8 +6,10 @@ import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createLog } from "../../../../drivers/common/log";
+import { AdminApi } from "../../../../drivers/s3/backends/admin-api";
 import { createRequestHandler } from "../../../../drivers/s3/core/request-handler";
 import { connectStore } from "../../../../drivers/s3/core/store";
+import { probeBucket } from "../../../../provider/resources/bucket-access/s3-probe";
 import { TunnelProxy } from "../../../support/tunnel-proxy";
 import { refusal } from "../support/driver-client";
 import { DriverProcess, type Folders, makeFolders, startDriver } from "../support/driver-process";
@@ -29,6 +32,30 @@ describe("requests of the S3 driver", () => {
     const [headers = {}] = fake.headers;
     assert.equal(headers["content-md5"], md5.digest("base64"));
     assert.match(headers.authorization ?? "", /SignedHeaders=\S*content-md5/);
+  });
+
+  it("sign no header that a proxy may drop, also in a retry, and still have their length", async () => {
+    const store = connectStore(fakeStoreConfig(fake.endpoint), createLog("error"));
+    const admin = new AdminApi(store, fake.endpoint, "sigv4", createLog("error"));
+    fake.answer = () =>
+      fake.requests.length === 1 ? storeError(503, "SlowDown") : { status: 200, body: "" };
+    await store.s3.send(new DeleteObjectsCommand({ Bucket: "photos", Delete: { Objects: [{ Key: "a" }] } }));
+    await store.iam.send(new DeleteUserCommand({ UserName: "app" }));
+    for (const method of ["PUT", "POST", "DELETE"] as const)
+      await admin.call({ method, path: "/admin/user" });
+    const key = { accessKeyId: "app", secretAccessKey: "secret" };
+    await probeBucket({ ...key, endpoint: fake.endpoint, region: "eu", bucket: "photos", pathStyle: true });
+
+    assert.equal(fake.requests.length, 7);
+    for (const [index, { method, body }] of fake.requests.entries()) {
+      const { authorization = "", "content-length": length } = fake.headers[index] ?? {};
+      const signed = /SignedHeaders=([^,]+)/.exec(authorization)?.[1]?.split(";") ?? [];
+      assert.deepEqual(
+        signed.filter((name) => !/^(content-(md5|type)|x-amz-.*)$/.test(name)),
+        ["host"],
+      );
+      assert.equal(length, ["PUT", "POST"].includes(method) ? String(body.length) : undefined);
+    }
   });
 
   describe("with a proxy", () => {
