@@ -11,6 +11,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { pickCredentials, readCredentials } from "../../provider/contracts/credentials/reader";
 import { errorText } from "../../provider/util/error-text";
+import { signOnlyRequiredHeaders } from "../../provider/util/signed-headers";
 import { readRecord } from "../../provider/util/values";
 import type { Context } from "./context";
 import type { AccessResult, BucketNaming, CredentialProbe } from "./credential-probe";
@@ -19,7 +20,6 @@ import type { Granted } from "./ledger";
 
 const bucketName = /^[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]$/;
 const forbidden = new Set([401, 403]);
-const notFound = 404;
 /** Cleanup ignores interruptions. */
 const noInterrupt = new AbortController().signal;
 
@@ -59,6 +59,7 @@ export class StoreAccount implements CredentialProbe {
       forcePathStyle: true,
       maxAttempts: 2,
     });
+    signOnlyRequiredHeaders(this.#client);
   }
 
   get bucket(): string {
@@ -136,7 +137,7 @@ export class StoreAccount implements CredentialProbe {
       );
       return undefined;
     } catch (error) {
-      if (httpStatusOf(error) === notFound) return undefined;
+      if (error instanceof Error && error.name === "NoSuchBucket") return undefined;
       return `DeleteBucket with the key of account ${this.name}: ${this.run.mask.apply(errorText(error))}`;
     }
   }
@@ -211,7 +212,9 @@ export class StoreAccount implements CredentialProbe {
       return "allowed";
     } catch (error) {
       const httpStatus = httpStatusOf(error);
-      if (httpStatus !== undefined && forbidden.has(httpStatus)) return "refused";
+      // A proxy's denial has no error code, and does not show that the key is revoked.
+      const isFromStore = typeof readRecord(error)["Code"] === "string";
+      if (isFromStore && httpStatus !== undefined && forbidden.has(httpStatus)) return "refused";
       return error instanceof NoSuchKey ? missing : { error };
     }
   }

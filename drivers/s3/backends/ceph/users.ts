@@ -138,8 +138,9 @@ export class CephUsers implements UserStore {
       });
       return new Map(await Promise.all(policies));
     } catch (error) {
-      // Ceph 16 sends a bare 404 for a user without policies. The caller has just read the user at this address.
-      if (isUnroutedRequest(error)) return new Map();
+      // For a user without policies, Ceph 16 sends a 404 whose code the SDK does not find. A proxy's has no request ID.
+      if (isUnroutedRequest(error) && member(member(error, "$metadata"), "requestId") !== undefined)
+        return new Map();
       if (!rejectsTenant(UserName, error)) throw error;
       return tenantPolicies(this.api, UserName);
     }

@@ -14,7 +14,7 @@ import { type Tags, TAG, isUnclaimed, withoutTag } from "../tags";
 import { type Lifecycle, getLifecycle, putLifecycle } from "./lifecycle-requests";
 import { fromS3Rule, toS3Rule } from "./lifecycle-rules";
 import { notifications } from "./notifications";
-import { unlessUnset } from "./setting-refusal";
+import { unlessUnset, unlessUnsetOrEmpty } from "./setting-refusal";
 
 /** The settings of a bucket. Its lifecycle rules can have members that the extension service cannot express. */
 export type StoreSettings = Omit<WireSettings, "lifecycleRules"> & { readonly lifecycleRules: Lifecycle };
@@ -131,7 +131,9 @@ export const ACCESSORS: Accessors = {
 
   corsRules: {
     async read({ s3, Bucket }) {
-      const reply = await unlessUnset(s3.send(new sdk.GetBucketCorsCommand({ Bucket })));
+      const reply = await unlessUnsetOrEmpty(s3, Bucket, () =>
+        s3.send(new sdk.GetBucketCorsCommand({ Bucket })),
+      );
       return (reply?.CORSRules ?? []).map((rule) => ({
         allowedMethods: rule.AllowedMethods ?? [],
         allowedOrigins: rule.AllowedOrigins ?? [],

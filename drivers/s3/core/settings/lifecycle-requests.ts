@@ -2,7 +2,7 @@ import { text } from "node:stream/consumers";
 import * as sdk from "@aws-sdk/client-s3";
 import { RULE_MEMBERS } from "../../../../provider/contracts/s3-parameters/lifecycle-document";
 import type { Rule } from "./lifecycle-rules";
-import { unlessUnset } from "./setting-refusal";
+import { unlessUnset, unlessUnsetOrEmpty } from "./setting-refusal";
 
 /** The lifecycle configuration of a bucket. */
 export interface Lifecycle {
@@ -39,7 +39,7 @@ export function keepResponseText<Input extends sdk.ServiceInputTypes, Output ext
 export async function getLifecycle(s3: sdk.S3Client, Bucket: string): Promise<Lifecycle> {
   const get = new sdk.GetBucketLifecycleConfigurationCommand({ Bucket });
   const responseText = keepResponseText(get);
-  const { Rules = [] } = (await unlessUnset(s3.send(get))) ?? {};
+  const { Rules = [] } = (await unlessUnsetOrEmpty(s3, Bucket, () => s3.send(get))) ?? {};
   const xml = responseText();
   const elements = xml.match(/<Rule[\s>].*?<\/Rule>/gs) ?? [];
   return { rules: Rules.map((rule, index) => ({ ...rule, ...extensionsIn(elements[index] ?? "") })), xml };

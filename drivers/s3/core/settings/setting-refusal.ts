@@ -1,5 +1,6 @@
+import { GetBucketLocationCommand, type S3Client, S3ServiceException } from "@aws-sdk/client-s3";
 import { DriverError } from "../../../common/driver-error";
-import { rejectionReason } from "../store-error";
+import { isRejection, rejectionReason } from "../store-error";
 
 /**
  * Waits for a request that applies a setting, and attributes a rejection to the parameter `key`.
@@ -22,15 +23,45 @@ export function invalidSetting(key: string, reason: string): DriverError {
   return new DriverError("invalid-argument", `parameters: key "${key}": ${reason}`);
 }
 
-/** The error codes for a setting that a bucket does not have. Garage returns status 404 without a code. */
-const UNSET = /^NoSuch(BucketPolicy|\w+Configuration)$|ConfigurationNotFound|^NotFound$/;
+/** The error codes for a setting that a bucket does not have. */
+const UNSET = /^NoSuch(BucketPolicy|\w+Configuration)$|ConfigurationNotFound/;
 
 /** Returns the result of a request, or undefined if the bucket does not have the setting. */
 export async function unlessUnset<T>(request: Promise<T>): Promise<T | undefined> {
   try {
     return await request;
   } catch (error) {
-    if (!(error instanceof Error && UNSET.test(error.name))) throw error;
+    const isStores404 = isBare404(error) && error.$metadata.requestId !== undefined;
+    if (!isStores404 && !(error instanceof Error && UNSET.test(error.name))) throw error;
     return undefined;
   }
+}
+
+/**
+ * Like {@link unlessUnset}, for the settings whose absence Garage reports with an empty 404. Envoy sends the same if it
+ * has no route, so that response counts only if it comes both before and after one from the store.
+ */
+export async function unlessUnsetOrEmpty<T>(
+  s3: S3Client,
+  Bucket: string,
+  read: () => Promise<T>,
+): Promise<T | undefined> {
+  const isEmpty = (error: unknown) => isBare404(error) && !Number(error.$response?.headers["content-length"]);
+  try {
+    return await unlessUnset(read());
+  } catch (error) {
+    if (!isEmpty(error)) throw error;
+  }
+  await s3.send(new GetBucketLocationCommand({ Bucket })).catch((error: unknown) => {
+    if (!isRejection(error)) throw error;
+  });
+  return unlessUnset(read()).catch((error: unknown) => {
+    if (!isEmpty(error)) throw error;
+    return undefined;
+  });
+}
+
+/** The SDK makes this name up for a 404 without an error code. */
+function isBare404(error: unknown): error is S3ServiceException {
+  return error instanceof S3ServiceException && error.name === "NotFound";
 }
