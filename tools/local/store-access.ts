@@ -7,6 +7,8 @@ export interface StoreAccess {
   readonly region: string;
   readonly accessKeyId: string;
   readonly secretAccessKey: string;
+  /** The private certificate authority of the endpoints, as PEM text. */
+  readonly ca?: string | undefined;
 }
 
 /** An object store that the tests and the demo write to. */
@@ -41,6 +43,22 @@ export interface LocalStore extends Store {
   readonly selfServiceKeys?: boolean;
   /** The driver's environment, for a store that the driver does not reach at `endpoint`. */
   readonly driverVariables?: Readonly<Record<string, string>>;
+}
+
+/** The addresses of a store's APIs. */
+export function serversOf({ endpoint, iamEndpoint, admin }: LocalStore): string[] {
+  return [endpoint, iamEndpoint, admin?.endpoint].filter((url) => url !== undefined);
+}
+
+/** The same store, with the address of a proxy in the place of each of {@link serversOf}. */
+export function reachedAt(store: LocalStore, urlOf: (server: string) => string): LocalStore {
+  const { endpoint, iamEndpoint, admin } = store;
+  return {
+    ...store,
+    endpoint: urlOf(endpoint),
+    ...(iamEndpoint !== undefined && { iamEndpoint: urlOf(iamEndpoint) }),
+    ...(admin && { admin: { ...admin, endpoint: urlOf(admin.endpoint) } }),
+  };
 }
 
 /** The smallest environment with which `cosi-driver-s3` manages a store. The driver detects the backend. */

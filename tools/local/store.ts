@@ -4,9 +4,10 @@ import { storesOfTests } from "../setup/required-tools";
 import type { Report } from "../toolchain/tool-source";
 import { withFreePorts } from "./free-ports";
 import { givenStore } from "./given-store";
+import { startIngress } from "./ingress";
 import { startProcess, type ManagedProcess } from "./managed-process";
 import { createRunFolder } from "./run-folder";
-import type { LocalStore, Store, StoreAccess } from "./store-access";
+import { reachedAt, serversOf, type LocalStore, type Store, type StoreAccess } from "./store-access";
 import { ceph } from "./stores/ceph";
 import { garage } from "./stores/garage";
 import { minio } from "./stores/minio";
@@ -30,6 +31,9 @@ export type StoreName = keyof typeof RECIPES;
 
 /** The stores that the store suite and the benchmark run on. */
 export const STORE_NAMES = storesOfTests("test:integration", process.env);
+
+/** With the value 1, every local store is reached through Traefik, without TLS. */
+export const behindTraefikVariable = "PULUMI_COSI_TEST_BEHIND_TRAEFIK";
 
 /** Validates the value of a `--store` option. */
 export function parseStoreName(value: string): StoreName {
@@ -94,7 +98,7 @@ export function startLocalStore(
           await start();
         },
       });
-      return {
+      const store = {
         ...access,
         ...started,
         product: recipe.product,
@@ -104,9 +108,15 @@ export function startLocalStore(
         restart,
         stop,
       };
+      return process.env[behindTraefikVariable] === "1" ? await behindTraefik(store) : store;
     } catch (error) {
       await stop();
       throw error;
     }
   });
+}
+
+async function behindTraefik(store: LocalStore): Promise<LocalStore> {
+  const ingress = await startIngress("traefik", serversOf(store));
+  return { ...reachedAt(store, ingress.urlOf), stop: () => ingress.stop().then(store.stop) };
 }

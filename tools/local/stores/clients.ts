@@ -12,8 +12,9 @@ export function iamClient(access: StoreAccess): IAM {
   return new IAM({ ...clientConfig(access), endpoint: access.iamEndpoint ?? access.endpoint });
 }
 
-function clientConfig({ endpoint, region, accessKeyId, secretAccessKey }: StoreAccess) {
-  return { endpoint, region, credentials: { accessKeyId, secretAccessKey } };
+function clientConfig({ endpoint, region, accessKeyId, secretAccessKey, ca }: StoreAccess) {
+  const tls = ca !== undefined && { requestHandler: { httpsAgent: { ca } } };
+  return { endpoint, region, credentials: { accessKeyId, secretAccessKey }, ...tls };
 }
 
 /** Sends a request below `/minio/admin/v3/` or Ceph's `/admin/`, and returns the response body. */

@@ -5,10 +5,10 @@ import { buffer } from "node:stream/consumers";
 import { type Answer, type StoreRequest, storeError } from "./fake-store";
 
 /**
- * How the proxy handles a request: forward it, fail it without forwarding, forward it and drop the response, or delay
- * it until a promise resolves.
+ * How the proxy handles a request: forward it, fail it without forwarding, forward it and drop the response, delay
+ * it until a promise resolves, or respond in the store's place.
  */
-export type ProxyAction = "pass" | "refuse" | "lose reply" | Promise<void>;
+export type ProxyAction = "pass" | "refuse" | "lose reply" | Promise<void> | Answer;
 
 /** A fault-injecting proxy between driver and store. */
 export interface FaultProxy {
@@ -36,6 +36,11 @@ export async function startFaultProxy(storeEndpoint: string): Promise<FaultProxy
       };
       if (fate === "refuse") {
         fail();
+        return;
+      }
+      if (typeof fate === "object" && "status" in fate) {
+        const length = { "content-length": Buffer.byteLength(fate.body) };
+        response.writeHead(fate.status, { ...length, ...fate.headers }).end(fate.body);
         return;
       }
       await fate;
