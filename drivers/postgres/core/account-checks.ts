@@ -28,8 +28,11 @@ import { type Session, textIn } from "./session";
 import { identifier, literal, sql } from "./sql";
 import { stableRoles } from "./stable-roles";
 
-/** The server checks the password before the connection limit, the privilege to connect and the database. */
-const AFTER_AUTHENTICATION = ["53300", "42501", "3D000"];
+/** The server checks the password before the privilege to connect and the database. */
+const AFTER_AUTHENTICATION = ["42501", "3D000"];
+
+/** The limit of a role or a database is checked after the password, but a full server does not ask for one. */
+const TOO_MANY_CONNECTIONS = "53300";
 
 const TRUSTED_HOST =
   "the server does not ask this host for a password, because pg_hba.conf trusts it. The official image trusts loopback, " +
@@ -194,9 +197,10 @@ export class LoginChecks implements AccountChecks {
     } catch (error) {
       const state = sqlStateOf(error instanceof DriverError ? error.cause : error) ?? "";
       if (state === "28P01") return "dead";
+      const isAuthenticated =
+        state === TOO_MANY_CONNECTIONS ? asked.forPassword : AFTER_AUTHENTICATION.includes(state);
       // With 28000, pg_hba.conf does not admit the login from here.
-      if (!AFTER_AUTHENTICATION.includes(state))
-        return { reason: reasonOf(error), isPermanent: state === "28000" };
+      if (!isAuthenticated) return { reason: reasonOf(error), isPermanent: state === "28000" };
     }
     return asked.forPassword ? "works" : { reason: TRUSTED_HOST, isPermanent: true };
   }

@@ -44,7 +44,7 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     server = await startLocalPostgres({
       tls: authority.issue(["127.0.0.1", `db.${namespace}.svc`]),
       clientCertificates: { ca: authority.cert, user: "certified" },
-      settings: { log_statement: "ddl" },
+      settings: { log_statement: "ddl", max_connections: "30" },
     });
     cleanups.unshift(() => server.stop());
     admin = new PostgresAdmin(server);
@@ -269,6 +269,24 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       assert.equal(rowOf(await runStatus(await stack.state()), "orders")["STATUS"], "key dead");
       await refreshed();
       assert.equal(await admin.errorCodeOf((await secret()).login), undefined);
+      await destroy();
+    });
+
+    it("fails the check of a login if the administrator has taken the server's last connection", async () => {
+      const { user, password } = server;
+      await run({ postgres: { ...address(), user, password } });
+      const state = await stack.state();
+      const sessions = [];
+      try {
+        for (;;) sessions.push(await admin.connect({ database: "postgres", user, password }));
+      } catch (error) {
+        assert.match(String(error), /too many clients/);
+      }
+      await sessions.pop()?.end();
+      const status = await runStatus(state);
+      await Promise.all(sessions.map((session) => session.end()));
+      assert.deepEqual([status.code, rowOf(status, "orders")["STATUS"]], [3, "unknown"], status.out);
+      assert.match(status.out, /Failed to check key: .*too many clients/);
       await destroy();
     });
 
