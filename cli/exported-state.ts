@@ -3,7 +3,15 @@ import { existsSync } from "node:fs";
 import * as path from "node:path";
 import { isRecord, isSecretOutput, mapValues, nonEmpty, tryParseJson } from "../provider/util/values";
 import type { Terminal } from "./command";
-import { InputError, maxStackMiB, parsePulumiJson, readFileText, snapshotOf } from "./input";
+import {
+  InputError,
+  maxDepth,
+  maxStackMiB,
+  parsePulumiJson,
+  readFileText,
+  snapshotOf,
+  tooDeep,
+} from "./input";
 import { hiddenOrValue, readable } from "./review/values";
 import { runPulumi } from "./run-pulumi";
 import { UsageError } from "./usage-error";
@@ -78,15 +86,18 @@ function isResource(value: unknown): value is ExportedResource {
   return isRecord(value) && typeof value["urn"] === "string";
 }
 
-/** Unwraps the secrets of `--show-secrets`. Encrypted ones stay hidden. */
+/** Unwraps the secrets of `--show-secrets`. Encrypted ones stay hidden. @throws InputError */
 export function withoutSecretWrappers(resource: ExportedResource): ExportedResource {
-  return mapValues(resource, unwrapped);
+  return mapValues(resource, (value) => unwrapped(value, 1));
 }
 
-function unwrapped(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(unwrapped);
+function unwrapped(value: unknown, depth: number): unknown {
+  // A secret's `plaintext` is JSON in a string, so the check of the file has not seen its nesting.
+  if (depth > maxDepth) throw tooDeep("A secret in the state");
+  const inner = (part: unknown) => unwrapped(part, depth + 1);
+  if (Array.isArray(value)) return value.map(inner);
   if (!isRecord(value)) return value;
   const { plaintext } = value;
-  if (isSecretOutput(value) && typeof plaintext === "string") return unwrapped(tryParseJson(plaintext));
-  return mapValues(value, unwrapped);
+  if (isSecretOutput(value) && typeof plaintext === "string") return inner(tryParseJson(plaintext));
+  return mapValues(value, inner);
 }

@@ -1,6 +1,6 @@
 import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
-import { gunzipSync } from "node:zlib";
+import { createGunzip, gunzipSync } from "node:zlib";
 import { errorText } from "../provider/util/error-text";
 import { isRecord, tryParseJson } from "../provider/util/values";
 
@@ -50,7 +50,7 @@ export async function readStreamText(
     if (size > maxMiB * mebibyte) throw tooLarge(source, maxMiB);
     chunks.push(chunk);
   }
-  const bytes = decompressed(Buffer.concat(chunks), source, maxMiB);
+  const bytes = await decompressed(Buffer.concat(chunks), source, maxMiB);
   const mark = bytes.toString("hex", 0, 2);
   const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
   try {
@@ -60,12 +60,18 @@ export async function readStreamText(
   }
 }
 
-function decompressed(bytes: Buffer, source: string, maxMiB: number): Buffer {
+async function decompressed(bytes: Buffer, source: string, maxMiB: number): Promise<Buffer> {
   if (bytes.toString("hex", 0, 2) !== "1f8b") return bytes;
   try {
-    return gunzipSync(bytes, { maxOutputLength: maxMiB * mebibyte });
+    // The first pass keeps nothing, so that rejecting a file does not take as much memory as the limit.
+    let size = 0;
+    for await (const chunk of createGunzip({ chunkSize: 65_536 }).end(bytes) as AsyncIterable<Buffer>) {
+      size += chunk.length;
+      if (size > maxMiB * mebibyte) throw tooLarge(`${source}, once decompressed,`, maxMiB);
+    }
+    return gunzipSync(bytes);
   } catch (error) {
-    if (error instanceof RangeError) throw tooLarge(`${source}, once decompressed,`, maxMiB);
+    if (error instanceof InputError) throw error;
     throw new InputError(
       `${source} is gzipped, but cannot be decompressed: ${errorText(error)}. Copy it again.`,
     );

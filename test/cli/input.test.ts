@@ -13,11 +13,11 @@ describe("input of the commands", () => {
   const folder = temporaryFolder();
   const file = (): string => path.join(folder(), "input");
 
-  async function run(command: string, argument: string): Promise<{ code: number; text: string }> {
+  async function run(command: string, ...args: string[]): Promise<{ code: number; text: string }> {
     let text = "";
     const write = (more: string) => (text += more);
     const options = command === "import-claims" ? ["--endpoint", "unix:///cosi.sock", "--out", folder()] : [];
-    const code = await runCommandLine([command, argument, ...options], {
+    const code = await runCommandLine([command, ...args, ...options], {
       out: write,
       err: write,
       input: undefined,
@@ -43,6 +43,19 @@ describe("input of the commands", () => {
       const { code, text } = await run(command, file());
       assert.equal(code, 3);
       assert.match(text, /nesting limit of 200/);
+    });
+  }
+
+  for (const [command, ...flags] of [["status", "--offline"], ["inventory"]] as const) {
+    it(`${command} rejects deep nesting inside a secret`, async () => {
+      const secret = { "4dabf18193072939515e22adb298388d": "1b47061264138c4ac30d75fd1eb44270" };
+      const type = "pulumi-nodejs:dynamic/cosi:BucketAccess";
+      const outputs = { credentials: { ...secret, plaintext: nested(20_000) } };
+      const resources = [{ urn: `urn:pulumi:dev::shop::${type}::a`, type, custom: true, outputs }];
+      fs.writeFileSync(file(), JSON.stringify({ deployment: { resources } }));
+      const { code, text } = await run(command, ...flags, "--state", file());
+      assert.equal(code, 3, text);
+      assert.match(text, /A secret in the state exceeds the nesting limit/);
     });
   }
 
