@@ -4,7 +4,8 @@ import {
   parseRights,
   rightsParameters,
 } from "../../provider/contracts/extension/key-rights";
-import { defaultMode, modeKeys, rightsOfMode } from "../review/mode";
+import { modeKeys, rightsOfMode } from "../review/mode";
+import { defaultMode } from "../review/written-inputs";
 import { dataKindOf, hasBundledDriver, isAdopted } from "../review/resources";
 import { hiddenOrValue, isHidden, readable } from "../review/values";
 import type { GraphResource } from "./resources";

@@ -33,6 +33,7 @@ import {
 } from "./resources";
 import { secretFindings, secretsIn, type SecretOf } from "./secrets";
 import { isHidden, isUnknown, readable, readableText } from "./values";
+import { isOfAppComponent, writtenName, writtenValue } from "./written-inputs";
 
 interface PreviewContext {
   readonly secretOf: SecretOf;
@@ -319,8 +320,12 @@ function reasonWithParameters(step: PlannedStep): string {
   // The other parameters are the driver's, and may be long or confidential.
   const hasValues = (key: string) =>
     [...modeKeys, ...rightsParameters].includes(key) && !isHidden(before[key]) && !isHidden(after[key]);
-  const described = changed.map((key) =>
-    hasValues(key) ? `${key} ${readable(before[key]) ?? "unset"} → ${readable(after[key]) ?? "unset"}` : key,
-  );
-  return isVisible ? `${reasonOf(step)} (${described.join(", ")})` : reasonOf(step);
+  const valuesOf = (key: string) => [before, after].map((one) => writtenValue(step, key, readable(one[key])));
+  const described = changed
+    .map((key) => (hasValues(key) ? `${writtenName(step, key)} ${valuesOf(key).join(" → ")}` : key))
+    .join(", ");
+  if (!isVisible) return reasonOf(step);
+  // An app component has an argument for each of these parameters, and none named `parameters`.
+  const isTyped = isOfAppComponent(step) && step.replaceReasons.length === 1 && changed.every(hasValues);
+  return isTyped ? described : `${reasonOf(step)} (${described})`;
 }

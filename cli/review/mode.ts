@@ -4,6 +4,7 @@ import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isAccess } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown, knownProperties, readable } from "./values";
+import { defaultMode, writtenName, writtenValue } from "./written-inputs";
 
 /** The access modes of this package and its bundled drivers. */
 const rightsOf: Readonly<Record<string, readonly string[]>> = {
@@ -16,9 +17,6 @@ const rightsOf: Readonly<Record<string, readonly string[]>> = {
   readwrite: ["read", "write"],
   admin: ["read", "write", "administer"],
 };
-
-/** The default of the bundled drivers. */
-export const defaultMode = "rw";
 
 /** Parameters that the bundled drivers read as the access mode. */
 export const modeKeys = ["accessMode", "mode"];
@@ -88,9 +86,10 @@ function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode 
   ) {
     return undefined;
   }
+  const [name, value] = [writtenName(step, key), writtenValue(step, key, after)];
   return {
-    what: `the account can ${next.join(" and ")} (${key} ${after ?? "is unset"})`,
-    why: `${key} was ${before ?? "unset"}`,
+    what: `the account can ${next.join(" and ")} (${name} ${value === "unset" ? "is unset" : value})`,
+    why: `${name} was ${writtenValue(step, key, before)}`,
   };
 }
 

@@ -8,7 +8,7 @@ import {
   resourceTypes,
   typeName,
 } from "../../provider/models/descriptors";
-import { isOwnDynamicType } from "../../provider/util/type-token";
+import { isOwnDynamicType, nameInputOf } from "../../provider/util/type-token";
 import { isRecord } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -53,7 +53,7 @@ export function dataKindOf({ type }: Pick<PlannedStep, "type">): "bucket" | "dep
 /** What findings call the step's data. */
 export function nounOf(step: PlannedStep): string {
   const kind = dataKindOf(step);
-  return kind === "deployment" && step.urn.includes(`${pluginPrefix}AppDatabase$`) ? "database" : kind;
+  return kind === "deployment" && /cosi:index:AppDatabase(Access)?\$/.test(step.urn) ? "database" : kind;
 }
 
 /** The driver's ID of a bucket or deployment, or else its requested name. */
@@ -94,13 +94,22 @@ export function grantsAtCreate(state: PlannedState | undefined): boolean {
 }
 
 /** Why a resource is deleted or replaced. */
-export function reasonOf({ op, replaceReasons, isLeftOver }: PlannedStep): string {
+export function reasonOf(step: PlannedStep): string {
+  const { op, replaceReasons, isLeftOver } = step;
   if (isLeftOver) return "an earlier update replaced it";
   if (op === "delete") return "removed from the program";
-  const named = replaceReasons.filter((reason) => reason !== "__provider");
+  const named = replaceReasons
+    .filter((reason) => reason !== "__provider")
+    .map((reason) => causeName(step, reason));
   return named.length === 0
     ? "a dependency is replaced, or replacement was requested"
     : `${named.join(", ")} changed`;
+}
+
+/** A replacing input in the program's terms. An access copies the name and the ID from its bucket, so no program sets them. */
+function causeName(step: PlannedStep, input: string): string {
+  if (isAccess(step) && /^(bucket|deployment)(Name|Id)$/.test(input)) return `its ${nounOf(step)}`;
+  return isData(step) && input === "name" ? nameInputOf(step.before?.links.parent) : input;
 }
 
 /** True for an adopted account that has not been rotated. */

@@ -8,6 +8,7 @@ import type { WiderMode } from "./mode";
 import type { PlannedStep } from "./preview";
 import { isAccess, isAdopted } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown } from "./values";
+import { writtenValue } from "./written-inputs";
 
 /** Reports the rights that an access gains through the S3 driver's parameters. Hidden values count as the worst case. */
 export function widerRights(step: PlannedStep): WiderMode[] {
@@ -27,7 +28,9 @@ export function widerRights(step: PlannedStep): WiderMode[] {
       // An unchanged right gains only through another one. If that is hidden, it reports itself.
       if (before === after && possible !== gain(rightsOf(previous, "widest"), rightsOf(next, "narrowest")))
         return [];
-      return [{ what: `the account can ${possible}`, why: `${key} was ${textOf(before) ?? "unset"}` }];
+      return [
+        { what: `the account can ${possible}`, why: `${key} was ${writtenValue(step, key, textOf(before))}` },
+      ];
     }
     if (!isUnknown(after) && !step.replaceReasons.includes("parameters")) return [];
     return [

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findingsOf, languages, secretOfState, step, unknownText } from "./steps";
+import { component, findingsOf, languages, secretOfState, step, unknownText } from "./steps";
 
 for (const [language, typeOf] of Object.entries(languages)) {
   describe(`the review of access mode changes (${language})`, () => {
@@ -126,3 +126,38 @@ for (const [language, typeOf] of Object.entries(languages)) {
     });
   });
 }
+
+describe("the reasons in the review of an app component", () => {
+  function reasons(type: string, child: string, before: object, after: object, replaceReasons: string[]) {
+    const dynamic = languages.TypeScript(child);
+    const [head, { urn } = assert.fail()] = component("same", `cosi:index:${type}`, "a", { [dynamic]: {} });
+    const replaced = step("replace", dynamic, "a", before, after, { parent: head?.urn ?? "" });
+    return [...new Set(findingsOf({ ...replaced, urn, replaceReasons }).map(({ why }) => why))];
+  }
+
+  for (const [type, child, before, after, expected] of [
+    ["AppBucket", "BucketAccess", { accessMode: "ro" }, {}, ["accessMode ro → rw", "accessMode was ro"]],
+    ["AppBucketAccess", "BucketAccess", {}, { allowDelete: "false" }, ["allowDelete true → false"]],
+    ["AppBucket", "BucketAccess", {}, { prefix: "in/" }, ["prefix unset → in/"]],
+    [
+      "AppDatabaseAccess",
+      "DeploymentAccess",
+      { mode: "readwrite" },
+      { mode: "readonly" },
+      ["accessMode rw → ro"],
+    ],
+  ] as const) {
+    it(`say "${expected[0]}" for an ${type}`, () => {
+      const found = reasons(type, child, { parameters: before }, { parameters: after }, ["parameters"]);
+      assert.deepEqual(found.sort(), expected);
+    });
+  }
+
+  it("name the bucket of an access, and the argument that names a bucket", () => {
+    const [before, after] = [{ name: "one" }, { name: "other" }];
+    assert.deepEqual(reasons("AppBucketAccess", "BucketAccess", before, after, ["bucketName"]), [
+      "its bucket changed",
+    ]);
+    assert.match(reasons("AppBucket", "Bucket", before, after, ["name"]).join(), /^bucketName changed/);
+  });
+});
