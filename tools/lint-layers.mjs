@@ -51,6 +51,7 @@ const consumers = {
     ...basics,
     ...provider("pulumi", "models", "resources", "driver/s3-settings"),
     ...provider("kubernetes/kubeconfig", "kubernetes/names", "kubernetes/object", "kubernetes/ownership"),
+    ...provider("kubernetes/keyless-entries"),
   ],
   // Serves the components to other languages.
   "components/plugin": provider("plugin"),

@@ -115,10 +115,10 @@ function withoutRequest(reason: string): string {
 
 function usersOf(access: StoredAccess, { secret }: Observation): string[] | null {
   if (secret === undefined) return access.secret === undefined && !access.lacksSecret ? [] : null;
-  const { holders, outdated = [], declaredUsers } = secret;
+  const { holders, outdated = [], keyless = [], declaredUsers } = secret;
   if (isUnchecked(holders)) return null;
   const declared = isUnchecked(declaredUsers) ? [] : declaredUsers;
-  const running = holdersOf([...[...holders.values()].flat(), ...outdated.map(({ pod }) => pod)])
+  const running = holdersOf([...[...holders.values()].flat(), ...outdated.map(({ pod }) => pod), ...keyless])
     .map(({ workload }) => workload)
     // A CronJob names its Jobs after itself and the time.
     .filter((workload) => !declared.includes(`Cron${workload.replace(/-\d+$/, "")}`));

@@ -37,8 +37,7 @@ export function appSecret(
   content: object,
 ): (
   target: DeepInput<KubernetesTarget>,
-  data: SecretContent["data"],
-  additions?: SecretContent["additions"],
+  entries: Omit<SecretContent, "checksum">,
   ofDatabase?: Pick<AppSecretArgs, "tlsDefaults" | "__caFolder" | "__roleName">,
 ) => WrittenSecret {
   validateNow(scope, () => {
@@ -49,7 +48,7 @@ export function appSecret(
     );
   });
   const name = objectNameInput(scope, "secretName", args.secretName ?? scope.logicalName);
-  return (target, data, additions, ofDatabase) => {
+  return (target, entries, ofDatabase) => {
     const secret = new AppSecret(
       scope.logicalName,
       {
@@ -59,13 +58,13 @@ export function appSecret(
         namespace: scope.namespace,
         name,
         isDefaultName: args.secretName === undefined,
-        ...dataInputs({ data, additions }),
+        ...dataInputs(entries),
         labels: args.secretLabels,
         annotations: args.secretAnnotations,
         adoptSecret: args.adoptSecret,
         clusterUid: args.clusterUid,
         restartWorkloads: args.restartWorkloads,
-        __checksum: checksumOf(data),
+        __checksum: checksumOf(entries.data),
         __argumentsChecksum: Object.keys(content).length === 0 ? undefined : derive([content], digest),
         ...ofDatabase,
       },

@@ -71,17 +71,21 @@ export function databaseLogin(
       (known) => databaseKeys(...known),
     );
     const tls = pulumi.unsecret(options.apply(tlsOptions));
-    const { outputs, publish, secret } = declareSecret(clusterTarget(scope, driver), keys.prior, keys.data, {
-      __caFolder: "",
-      __roleName: parameters.stableRole && pulumi.unsecret(validateInput(scope, keys.data, stableRoleIn)),
-      tlsDefaults: {
-        dataWithout: pulumi.secret(keys.withoutTlsDefaults),
-        checksum: checksumOf(keys.data),
-        caFolder: pulumi.unsecret(keys.caFolder),
-        options: pulumi.all([tls, parameters.mode]).apply(digest),
-        mountsOwnCa: tls.apply(({ hasBundle, mountPath }) => hasBundle && mountPath !== undefined),
+    const { outputs, publish, secret } = declareSecret(
+      clusterTarget(scope, driver),
+      { data: keys.prior, additions: keys.data },
+      {
+        __caFolder: "",
+        __roleName: parameters.stableRole && pulumi.unsecret(validateInput(scope, keys.data, stableRoleIn)),
+        tlsDefaults: {
+          dataWithout: pulumi.secret(keys.withoutTlsDefaults),
+          checksum: checksumOf(keys.data),
+          caFolder: pulumi.unsecret(keys.caFolder),
+          options: pulumi.all([tls, parameters.mode]).apply(digest),
+          mountsOwnCa: tls.apply(({ hasBundle, mountPath }) => hasBundle && mountPath !== undefined),
+        },
       },
-    });
+    );
     const mounted = pulumi
       .all([secret.name, secret.__caFolder, args.secretMountPath])
       .apply(([name, folder, ownPath]) => caVolumes(name, folder, ownPath !== undefined));

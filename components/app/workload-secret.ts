@@ -10,6 +10,7 @@ import { nonEmpty } from "../../provider/util/values";
 import { validateInput } from "../kubernetes/validation";
 import { extraKeys } from "../secrets/extra-keys";
 import {
+  customEntries,
   s3Connection,
   secretCustomizer,
   withClientVariables,
@@ -111,7 +112,11 @@ export function workloadSecret(
     const customized = customize({ data: base, checksum: pulumi.output(null), connection });
     const data = withDriverKeys(customized.data, credentials);
     const { additions } = withClientVariables({ ...customized, data }, grant.prefix);
-    const { outputs, publish, secret } = declareSecret(grant.target, data, additions);
+    const { outputs, publish, secret } = declareSecret(grant.target, {
+      data,
+      additions,
+      customEntries: customEntries(args, credentials),
+    });
     const expected = expectedAddress(scope, args, secret);
     const token = tokenOutputs(outputs.secretName, keyless ? credentials : undefined);
     return {

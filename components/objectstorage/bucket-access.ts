@@ -37,6 +37,7 @@ import { bucketInfoNames, type BucketInfoName } from "../secrets/bucket-info";
 import { extraKeysNames, type ExtraKeys } from "../secrets/extra-keys";
 import {
   checksumOf,
+  customEntries,
   s3Connection,
   withClientVariables,
   withDriverKeys,
@@ -388,7 +389,12 @@ function directAccess(
       const data = withDriverKeys(content.data, credentials);
       // The keys of GCS are only among the driver's keys.
       return withClientVariables(
-        { ...content, data, checksum: hasSecretOptions(args) ? checksumOf(data) : checksum },
+        {
+          ...content,
+          data,
+          checksum: hasSecretOptions(args) ? checksumOf(data) : checksum,
+          customEntries: customEntries(args, credentials),
+        },
         prefix,
       );
     },

@@ -19,7 +19,7 @@ import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { direct } from "../kubernetes/public-outputs";
 import { replaceableKey } from "../kubernetes/replaceable";
 import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
-import { dataInputs, s3Connection, withClientVariables } from "../secrets/secret-content";
+import { customEntries, dataInputs, s3Connection, withClientVariables } from "../secrets/secret-content";
 import { bucketNameOf, claimedBucketName, givenBucketName } from "../secrets/store-bucket-name";
 import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
 import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
@@ -192,7 +192,7 @@ export function controlledAccess(
     {
       ...workloadObject(scope, bucketClaimKind, claim, namespace),
       name: workloadSecretName,
-      ...dataInputs(withClientVariables(content)),
+      ...dataInputs(withClientVariables({ ...content, customEntries: customEntries(args) })),
       labels: args.secretLabels,
       annotations: args.secretAnnotations,
       moves: true,

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { customEntriesOf } from "../../provider/kubernetes/keyless-entries";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
   extraSecretData,
@@ -50,12 +51,16 @@ export interface SecretContent {
    * them out, and an upgrade restarts no Pod.
    */
   readonly additions?: pulumi.Output<Record<string, string>> | undefined;
+  /** See {@link customEntries}. Without it, a Pod that reads any entry may hold the key. */
+  readonly customEntries?: pulumi.Output<string> | undefined;
 }
 
 /** The inputs of the Secret resource. */
-export function dataInputs({ data, additions }: Pick<SecretContent, "data" | "additions">) {
-  if (additions === undefined) return { data };
+export function dataInputs({ data, additions, customEntries: custom }: Omit<SecretContent, "checksum">) {
+  const recorded = custom && { __customEntries: custom };
+  if (additions === undefined) return { data, ...recorded };
   return {
+    ...recorded,
     data: derive([data, additions], ([prior, added]) => ({ ...prior, ...added })),
     priorData: secretOf(data),
   };
@@ -137,6 +142,18 @@ export function withDriverKeys(
   credentials: pulumi.Output<Credentials>,
 ): pulumi.Output<Record<string, string>> {
   return derive([data, credentials], ([own, granted]) => ({ ...extraSecretData(granted), ...own }));
+}
+
+/** The standard entries, such as `BUCKET_PREFIX`, that the program or the driver defines, and that may thus hold the key. */
+export function customEntries(
+  { secretKeys, secretTemplates }: SecretKeyOptions,
+  credentials?: pulumi.Output<Credentials>,
+): pulumi.Output<string> {
+  return pulumi.unsecret(
+    derive([secretKeys, secretTemplates, credentials], ([keys, templates, granted]) =>
+      customEntriesOf(Object.keys({ ...keys, ...templates, ...granted?.extra })),
+    ),
+  );
 }
 
 /** A hash of a Secret's data that is not itself secret. */

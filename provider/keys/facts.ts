@@ -118,7 +118,7 @@ export type FindPeriod = (secret: WorkloadSecret, live: LiveSecret) => Promise<K
  */
 export async function gatherReissueFacts(
   ctx: RunContext,
-  { record, rotation, secrets }: Account,
+  { record, rotation, secrets, component }: Account,
   findPeriod: FindPeriod,
   earlier = record.replaced?.account,
 ): Promise<GatheredFacts> {
@@ -129,7 +129,7 @@ export async function gatherReissueFacts(
   return withCluster(ctx, facts, async (client) => {
     const { secret, live } = await findCurrentSecret(client, declared, earlier);
     if (live === undefined || (declared === record.secret && awaitsAdoption(earlier, live))) return {};
-    const pods = await listSecretUsers(client, secret);
+    const pods = await listSecretUsers(client, secret, component);
     const period = pods.some(isRunning) ? await findPeriod(secret, live) : undefined;
     return period === undefined ? {} : { holders: holdersBeforeReissue({ period, pods }, Date.now()) };
   });

@@ -9,7 +9,7 @@ import type { SecretUsage } from "./known-secrets";
 import { annotationOf, type LiveSecret } from "./live-secret";
 import { expectedOverwriteTime, mayHold, mayPredate, type KeyPeriod } from "./periods";
 import { isRunning, type SecretUser } from "./secret-users";
-import type { Situation } from "./situation";
+import { fateOfBuckets, type Situation } from "./situation";
 
 /** The time that Pods get to pick up a changed Secret. The kubelet updates a mounted Secret within about 90 seconds. */
 const catchUpMs = 120_000;
@@ -40,14 +40,26 @@ export function holdersOf(
   usage: readonly SecretUsage[],
   now: number,
 ): Holders<SecretUser> {
-  const holders = sortHolders(usage, now, (pod, period) => groupInRotation(pod, period, situation));
+  const { leaving, upcoming, staying } = sortHolders(usage, now, (pod, period) =>
+    groupInRotation(pod, period, situation),
+  );
   const starting = usage.flatMap(({ period, pods }) =>
     pods.filter((pod) => mayHaveJustStarted(pod, period, situation)),
   );
-  return { ...holders, leaving: [...holders.leaving, ...starting] };
+  // A keyless Pod never keeps a key valid. It counts only so that its bucket is not deleted while it is running.
+  const fate = fateOfBuckets(situation);
+  const counts = ({ isKeyless }: SecretUser) => !isKeyless || fate === "replaced";
+  return {
+    leaving: [...leaving, ...starting].filter((pod) => counts(pod) || fate === "mayBeDeleted"),
+    upcoming: upcoming.filter(counts),
+    staying: staying.filter(counts),
+  };
 }
 
-/** The Pods that hold a reverted key. The revert has updated the workloads by now, so no further rollout will follow. */
+/**
+ * The Pods that hold a reverted key. The revert has updated the workloads by now, so no further rollout will follow.
+ * Keyless Pods count too, because the revert may delete the bucket whose name they have read.
+ */
 export function holdersAfterRevert(usage: SecretUsage, now: number): Holders<SecretUser> {
   const isLeaving = ({ terminatesAt, workload }: SecretUser) =>
     terminatesAt !== undefined || workload.isReplacingPod;
@@ -55,8 +67,8 @@ export function holdersAfterRevert(usage: SecretUsage, now: number): Holders<Sec
 }
 
 /** The Pods that hold a key which a repeated grant may end. No new key exists before that grant, so no Pod can move. */
-export function holdersBeforeReissue(usage: SecretUsage, now: number): Holders<SecretUser> {
-  return sortHolders([usage], now, () => "staying");
+export function holdersBeforeReissue({ period, pods }: SecretUsage, now: number): Holders<SecretUser> {
+  return sortHolders([{ period, pods: pods.filter(({ isKeyless }) => !isKeyless) }], now, () => "staying");
 }
 
 /** @param groupOf Returns `undefined` for a Pod that turns out to have the new key. */

@@ -68,7 +68,7 @@ export async function listUsersOfSecrets(
   const known = [...outgoing.map((secret) => ({ secret, role: "outgoing" }) as const), current];
   const secrets: UsedSecret[] = [];
   for (const one of new Map(known.map((each) => [pathOf(each.secret), each])).values())
-    secrets.push({ ...one, pods: await listSecretUsers(client, one.secret) });
+    secrets.push({ ...one, pods: await listSecretUsers(client, one.secret, account.component) });
 
   const recorded = annotationOf(current.live, formerSecretsAnnotation);
   const listed = secrets.map(({ secret }) => secret);
@@ -78,7 +78,9 @@ export async function listUsersOfSecrets(
     return matches(ownerAnnotation) && (matches(resourceAnnotation) || isSecretOf(account, live));
   };
   for (const secret of ctx.accesses.formerSecretsOf(account, listed, recorded)) {
-    const former = await readFormerSecret(client, secret, isStillOwn).catch(unlessForbidden);
+    const former = await readFormerSecret(client, secret, account.component, isStillOwn).catch(
+      unlessForbidden,
+    );
     if (former === undefined) denied.push(secret);
     else if (former.pods.length > 0) secrets.push(former);
   }
@@ -133,6 +135,7 @@ export function readUnlessForbidden(client: KubernetesClient, secret: WorkloadSe
 async function readFormerSecret(
   client: KubernetesClient,
   secret: WorkloadSecret,
+  component?: string,
   isStillOwn?: (live: LiveSecret) => boolean,
 ): Promise<UsedSecret> {
   const live = await readSecret(client, secret);
@@ -142,7 +145,7 @@ async function readFormerSecret(
     secret,
     role: hasWriter ? "outgoing" : "former",
     live,
-    pods: await listSecretUsers(client, secret),
+    pods: await listSecretUsers(client, secret, component),
   };
 }
 

@@ -19,6 +19,8 @@ export interface SecretObservation {
   readonly holders: ReadonlyMap<string, readonly SecretUser[]> | Unknown;
   /** The running Pods that started before the Secret had the current key, and that hold no waiting key. */
   readonly outdated?: readonly OutdatedPod[];
+  /** The running Pods that use the Secret without reading a key. */
+  readonly keyless?: readonly SecretUser[];
 }
 
 export interface OutdatedPod {
@@ -64,15 +66,18 @@ function sortPods(account: Account, situations: readonly Situation[], secrets: r
   const live = secrets.find(({ role }) => role === "current")?.live;
   const withCurrentKey: SecretUser[] = [];
   const outdated: OutdatedPod[] = [];
+  const keyless = secrets.flatMap(({ pods }) => pods.filter((pod) => isRunning(pod) && pod.isKeyless));
   for (const used of secrets) {
-    for (const pod of used.pods.filter((one) => isRunning(one) && !withWaitingKey.has(one))) {
+    for (const pod of used.pods.filter(
+      (one) => isRunning(one) && !one.isKeyless && !withWaitingKey.has(one),
+    )) {
       const has = outdatedKeyOf(pod, account, used);
       // A terminating Pod needs no restart.
       if (has !== undefined && pod.terminatesAt === undefined) outdated.push({ pod, has });
       if ((has ?? "file") === "file" && mayHaveCurrentKey(pod, account, used, live)) withCurrentKey.push(pod);
     }
   }
-  return { holders: new Map([[account.name, withCurrentKey], ...waiting]), outdated };
+  return { holders: new Map([[account.name, withCurrentKey], ...waiting]), outdated, keyless };
 }
 
 /** A Secret that the access has released to its other users gave out the current key only until that release. */

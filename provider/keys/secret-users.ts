@@ -2,6 +2,7 @@
 import { backupOf, ownedKeys } from "../kubernetes/adoption";
 import type { KubernetesClient } from "../kubernetes/client";
 import { fieldAt, listAt, stringAt, stringsAt } from "../kubernetes/fields";
+import { keylessEntriesOf } from "../kubernetes/keyless-entries";
 import { podKind, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { workloadReader, type Workload } from "../kubernetes/workloads";
 import { parseTime } from "./key-times";
@@ -22,6 +23,8 @@ export interface SecretUser {
   /** The variables of its running containers that come from the Secret. They keep their values until a restart. */
   readonly variables: readonly { readonly readAt: number; readonly keys: Reference["keys"] }[];
   readonly mountsSecret: boolean;
+  /** It selects only entries that have never held a key, such as `BUCKET_NAME`. It uses the bucket, but holds no key. */
+  readonly isKeyless: boolean;
   /** The end of its grace period, if it is terminating. */
   readonly terminatesAt: number | undefined;
   readonly workload: Workload;
@@ -50,17 +53,25 @@ interface Reference {
 /**
  * Lists the Pods that use the Secret in a variable or a volume. A Pod that selects only the user's own entries of an
  * adopted Secret holds none of our keys, so it is left out.
+ *
+ * @param component The URN of the access's component. Pass it if `isKeyless` matters.
  */
-export async function listSecretUsers(client: KubernetesClient, secret: UsedSecret): Promise<SecretUser[]> {
+export async function listSecretUsers(
+  client: KubernetesClient,
+  secret: UsedSecret,
+  component?: string,
+): Promise<SecretUser[]> {
   const { namespace, name } = secret;
   const pods = await listPods(client, namespace);
   const workloadOf = workloadReader(client, namespace, pods);
   const selectsKeys = pods.flatMap(referencesOf).some((one) => one.name === name && one.keys.length > 0);
-  const otherKeys = selectsKeys ? await keysOfOthers(client, secret) : [];
+  const live = selectsKeys ? await client.get(secretKind, secret) : undefined;
+  const otherKeys = live === undefined ? [] : await keysOfOthers(client, secret, live);
+  const keyless = keylessEntriesOf(live, component);
   const users = pods.filter((pod) => referencesOf(pod).some(readsFrom(name, otherKeys)));
   return Promise.all(
     users.map(async (pod) => ({
-      ...userOf(pod, name, otherKeys),
+      ...userOf(pod, name, otherKeys, keyless),
       namespace,
       workload: await workloadOf(pod),
     })),
@@ -71,10 +82,13 @@ export async function listSecretUsers(client: KubernetesClient, secret: UsedSecr
  * The data keys of an adopted Secret that the component has never written. The backup lists the entries that the component
  * has overwritten, so a Pod that selects one of those may hold our key even if the entry has been restored since.
  */
-async function keysOfOthers(client: KubernetesClient, secret: UsedSecret): Promise<string[]> {
-  const live = await client.get(secretKind, secret);
-  const owned = live && (ownedKeys(live) ?? (secret.adopted === true ? [] : undefined));
-  if (live === undefined || owned === undefined) return [];
+async function keysOfOthers(
+  client: KubernetesClient,
+  secret: UsedSecret,
+  live: KubernetesObject,
+): Promise<string[]> {
+  const owned = ownedKeys(live) ?? (secret.adopted === true ? [] : undefined);
+  if (owned === undefined) return [];
   const former = { ...stringsAt(await client.get(secretKind, backupOf(live)), "data"), ...secret.data };
   return Object.keys(stringsAt(live, "data")).filter(
     (key) => !owned.includes(key) && !Object.hasOwn(former, key),
@@ -134,11 +148,15 @@ function volumeReferencesOf(volume: unknown): Reference[] {
   return [referenceOf(volume, "secretName"), ...projected];
 }
 
-/** @param otherKeys The data keys that belong to the user. A reference that selects only those is ignored. */
+/**
+ * @param otherKeys The data keys that belong to the user. A reference that selects only those is ignored.
+ * @param keyless The data keys that have never held a key.
+ */
 export function userOf(
   pod: KubernetesObject,
   secretName: string,
   otherKeys: readonly string[] = [],
+  keyless: readonly string[] = [],
 ): Omit<SecretUser, "namespace" | "workload"> {
   const isOurs = readsFrom(secretName, otherKeys);
   const { metadata, status } = pod;
@@ -179,6 +197,7 @@ export function userOf(
       ),
     ),
     mountsSecret: volumes.length > 0,
+    isKeyless: !referencesOf(pod).some(readsFrom(secretName, [...otherKeys, ...keyless])),
     terminatesAt: parseTime(deletionTimestamp),
     annotations,
     labels,

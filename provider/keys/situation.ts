@@ -83,6 +83,19 @@ function causeOf(situation: Situation): RevokeCause {
   return hasLeaked && key.isFromLaterState !== true ? "trigger" : (key.cause ?? "routine");
 }
 
+/**
+ * What the end of the key means for the buckets of its account. Pulumi deletes a bucket right after the account, so the
+ * wait for Pods also protects the Pods that only know the bucket's name.
+ *
+ * - `replaced`: the access moves or is removed, so every Pod loses its bucket.
+ * - `mayBeDeleted`: the successor lacks one of the buckets, or does not exist yet.
+ */
+export function fateOfBuckets(situation: Situation): "replaced" | "mayBeDeleted" | "kept" {
+  const { account, successor } = situation;
+  if (["move", "removal"].includes(causeOf(situation))) return "replaced";
+  return account.buckets.every((id) => successor?.buckets.includes(id)) ? "kept" : "mayBeDeleted";
+}
+
 /** True if the successor has another Driver or bucket than the old state entry. */
 function isMove({ account, replaced }: Situation, successor: Entry): boolean {
   // The new Driver could not revoke a waiting key in the old store later, so this is a move even if the bucket's ID stays.

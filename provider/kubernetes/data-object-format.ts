@@ -139,6 +139,8 @@ export interface DataObjectContent {
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
   finalizer?: string | null;
+  /** Only for a bucket's Secret; see keyless-entries.ts. It is written with the next change, and causes none. */
+  __customEntries?: string | undefined;
 }
 
 export const secretFormat: DataFormat = {

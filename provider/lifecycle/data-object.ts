@@ -9,6 +9,7 @@ import {
 import { requireCreatable } from "../kubernetes/dry-run";
 import { fieldAt } from "../kubernetes/fields";
 import { releaseAndDelete } from "../kubernetes/finalizers";
+import { customEntriesAnnotation, customEntriesPatch } from "../kubernetes/keyless-entries";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../kubernetes/metadata";
 import { adoptedAnnotation, isAdopted } from "../kubernetes/adoption";
@@ -92,11 +93,16 @@ export async function writeDataObject(
   prepare: (found: KubernetesObject) => Promise<object | undefined> | undefined,
 ): Promise<KubernetesObject> {
   const { kind } = format;
+  const { __customEntries: custom } = inputs;
+  const create = () => {
+    const recorded = { ...inputs.annotations, ...(custom && { [customEntriesAnnotation]: custom }) };
+    return client.create(kind, objectOf(format, custom ? { ...inputs, annotations: recorded } : inputs));
+  };
   // On the first write, a conflict reveals an existing object without an extra read.
   let found = former === undefined ? undefined : await client.get(kind, inputs);
   if (found === undefined) {
     try {
-      return await client.create(kind, objectOf(format, inputs));
+      return await create();
     } catch (error) {
       if (!(error instanceof KubernetesError && error.conflict)) throw error;
       found = await client.get(kind, inputs);
@@ -106,7 +112,7 @@ export async function writeDataObject(
   const update = async (object: KubernetesObject): Promise<KubernetesObject | undefined> => {
     const partial = await prepare(object);
     const write = (patch: object) =>
-      client.patch(kind, inputs, kind === secretKind ? withWriteTime(object, patch) : patch);
+      client.patch(kind, inputs, kind === secretKind ? withHolderNotes(object, patch, custom) : patch);
     if (partial !== undefined) return write(partial);
     if (object.metadata.deletionTimestamp === undefined && !isLocked(format, object, inputs))
       return write(patchOf(format, inputs, object, former));
@@ -114,26 +120,32 @@ export async function writeDataObject(
     await removeDataObject(client, format, inputs, object);
     return undefined;
   };
-  return (
-    (await retryOnConflict(client, kind, inputs, update, found)) ??
-    client.create(kind, objectOf(format, inputs))
-  );
+  return (await retryOnConflict(client, kind, inputs, update, found)) ?? create();
+}
+
+/** Adds the annotations from which keys/ later tells which Pods hold a key. */
+function withHolderNotes(found: KubernetesObject, patch: object, custom: string | undefined): object {
+  const metadata = readRecord(fieldAt(patch, "metadata"));
+  const written = readRecord(metadata["annotations"]);
+  const notes = { ...writeTimes(found, patch, written), ...customEntriesPatch(found, patch, custom) };
+  return { ...patch, metadata: { ...metadata, annotations: { ...written, ...notes } } };
 }
 
 /** Dates a write that changes the data: Pods that started earlier may have the old data. */
-function withWriteTime(found: KubernetesObject, patch: object): object {
+function writeTimes(
+  found: KubernetesObject,
+  patch: object,
+  written: Readonly<Record<string, unknown>>,
+): object {
   const changesData = Object.entries(readRecord(fieldAt(patch, "data"))).some(
     ([key, value]) => value !== (fieldAt(found, "data", key) ?? null),
   );
-  if (!changesData) return patch;
-  const metadata = readRecord(fieldAt(patch, "metadata"));
+  if (!changesData) return {};
   // Whole seconds, like the times of Pods.
   const time = new Date().toISOString().replace(/\.\d+/, "");
-  const written = readRecord(metadata["annotations"]);
-  const times = [writtenAtAnnotation, ...keyTimeAnnotations(found, written)].map(
-    (name) => [name, time] as const,
+  return Object.fromEntries(
+    [writtenAtAnnotation, ...keyTimeAnnotations(found, written)].map((name) => [name, time]),
   );
-  return { ...patch, metadata: { ...metadata, annotations: { ...written, ...Object.fromEntries(times) } } };
 }
 
 /**

@@ -73,7 +73,7 @@ export function dataObjectProvider<
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
     // An adopted key has no known time, and may come with its Secret, which the adoption must leave unchanged.
     const isAdoption = former === undefined && ctx.accesses.accountIn(inputs)?.times?.issuedAt === null;
-    const annotated = isAdoption ? inputs : withKeyTimes(ctx, inputs);
+    const annotated = isAdoption ? { ...inputs, __customEntries: undefined } : withKeyTimes(ctx, inputs);
     let written: KubernetesObject | undefined;
     try {
       const hooks = kind.hooks?.(inputs);

@@ -8,6 +8,8 @@ export interface SecretArgs extends DataObjectArgs {
   data: pulumi.Input<Record<string, string>>;
   /** What release 0.3.0 wrote in place of `data`. Must be secret. @default `data` */
   priorData?: pulumi.Input<Record<string, string>> | undefined;
+  /** The standard entries that the program or the driver defines. @default unknown */
+  __customEntries?: pulumi.Input<string> | undefined;
   /** On a rename, creates the new Secret before deleting the old one. @default false */
   moves?: boolean | undefined;
   /** API model whose objects report the Secret in their status. @default none */

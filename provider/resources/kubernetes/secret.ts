@@ -24,13 +24,14 @@ const inputKeys = [
   "moves",
   "model",
   "stack",
+  "__customEntries",
 ] as const satisfies readonly (keyof SecretInputs)[];
 
 function outputsOf(outputs: SecretOutputs): SecretOutputs {
   const { data, moves, model, stack } = outputs;
   return {
     ...dataObjectOutputs(outputs),
-    ...select(outputs, ["__nextRotation"]),
+    ...select(outputs, ["__nextRotation", "__customEntries"]),
     data: secretOutput(data),
     moves: moves ?? false,
     model: model ?? null,

@@ -1,8 +1,10 @@
 // Pods on an API server without a kubelet, whose status the test writes.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { customEntriesAnnotation } from "../../../provider/kubernetes/keyless-entries";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { adminClient } from "../../../tools/local/stores/clients";
+import { CertificateAuthority } from "../../support/certificate-authority";
 import { accessesIn, runStatus } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { useSimulatedStack } from "../../support/simulated-stack";
@@ -40,14 +42,18 @@ describe("the Pods that lack the current key, in status and in an update [DATA-0
   }
 
   /** Starts or replaces a Pod, in a second of its own. */
-  async function startPod(name: string, { secret = "photos", isMounted = false, phase = "Running" } = {}) {
+  async function startPod(
+    name: string,
+    { secret = "photos", isMounted = false, phase = "Running", entries = [] as string[] } = {},
+  ) {
     if (pods.has(name)) await send("DELETE", `${core}/pods/${name}?gracePeriodSeconds=0`);
     pods.add(name);
     await nextSecond();
-    const reads = isMounted
-      ? { volumeMounts: [{ name: "key", mountPath: "/key" }] }
-      : { envFrom: [{ secretRef: { name: secret } }] };
-    const volumes = isMounted ? [{ name: "key", secret: { secretName: secret } }] : [];
+    const env = entries.map((key) => ({ name: key, valueFrom: { secretKeyRef: { name: secret, key } } }));
+    const variables = entries.length > 0 ? { env } : { envFrom: [{ secretRef: { name: secret } }] };
+    const reads = isMounted ? { volumeMounts: [{ name: "key", mountPath: "/key" }] } : variables;
+    const items = entries.map((key) => ({ key, path: key }));
+    const volumes = isMounted ? [{ name: "key", secret: { secretName: secret, items } }] : [];
     const spec = { containers: [{ name: "app", image: "app", ...reads }], volumes };
     const pod = (await send("POST", `${core}/pods`, { metadata: { name }, spec })) as object;
     const containerStatuses = [{ name: "app", state: { running: { startedAt: new Date().toISOString() } } }];
@@ -79,6 +85,44 @@ describe("the Pods that lack the current key, in status and in an update [DATA-0
 
     await startPod("web");
     assert.equal((await status()).code, 0);
+  });
+
+  it("keeps no key for a Pod that reads only where the bucket is, and still lists it as a user", async () => {
+    const args = { prefix: "in/", caBundle: new CertificateAuthority().cert };
+    await up(photos(args));
+    await startPod("frontend", { entries: ["BUCKET_NAME", "BUCKET_PREFIX", "S3_ENDPOINT_URL"] });
+    await startPod("proxy", { entries: ["ca.crt"], isMounted: true });
+    const accessKey = (await secrets()).get("staging/photos")?.["AWS_ACCESS_KEY_ID"] ?? "";
+    assert.doesNotMatch(await up(photos({ ...args, allowDelete: false })), /OldKey/);
+    const users = await adminClient(store().server, "minio")("GET", "user-info", { accessKey }).catch(String);
+    assert.match(users, /NoSuchUser|does not exist/);
+    assert.deepEqual(await status(), {
+      code: 0,
+      findings: "",
+      notes: "",
+      holders: ["current: "],
+      usedBy: ["Pod frontend", "Pod proxy"],
+    });
+  });
+
+  it("keeps a key for a Pod that has read a standard entry while the program overrode it", async () => {
+    await up(photos({ secretTemplates: { S3_ENDPOINT_URL: "{{ secretAccessKey | base64 }}" } }));
+    await startPod("encoded", { entries: ["S3_ENDPOINT_URL"] });
+    await up(photos());
+    assert.match(await up(photos({ allowDelete: false })), /OldKeyValid.*Pod staging\/encoded/);
+  });
+
+  it("trusts only the reserved entries of a Secret that an earlier release wrote", async () => {
+    await up(photos());
+    const secret = (await send("GET", `${core}/secrets/photos`)) as { metadata: { annotations: object } };
+    assert.ok(Reflect.deleteProperty(secret.metadata.annotations, customEntriesAnnotation));
+    await send("PUT", `${core}/secrets/photos`, secret);
+    await startPod("name", { entries: ["BUCKET_NAME"] });
+    await startPod("url", { entries: ["S3_ENDPOINT_URL"] });
+    assert.deepEqual((await status()).holders, ["current: url"]);
+    await up(photos({ allowDelete: false }));
+    await up(photos({ allowDelete: false }));
+    assert.deepEqual((await status()).holders, ["current: "]);
   });
 
   it("names the Pod of a repaired account in the update, and then in status", async () => {

@@ -46,6 +46,7 @@ function pod(...changes: Partial<SecretUser>[]): SecretUser {
     ...plain,
     labels: {},
     mountsSecret: false,
+    isKeyless: false,
     ...startedAt(rotatedAt - hour),
   });
 }
@@ -175,6 +176,31 @@ describe("the Pods that hold a key [DATA-015]", () => {
 
   it("exclude one that has never started, even if it is terminating", () => {
     assert.equal(groupOf(removing, pod(startedAt(Infinity), terminating)), "-");
+  });
+});
+
+describe("a Pod that reads no key from the Secret [DATA-015]", () => {
+  const keyless = { isKeyless: true };
+  const withBuckets = (before: string[], after: string[]) =>
+    ownKey("delete", { ...old, buckets: before }, { ...next, buckets: after });
+  for (const [title, situation, expected] of [
+    ["a prediction", creating, "- -"],
+    ["a rotation", deleting, "- -"],
+    ["the update of a waiting key", updating, "- -"],
+    ["a removal", removing, "staying leaving"],
+    ["a move", withBuckets(["photos"], ["pictures"]), "staying leaving"],
+    ["a rotation that drops a bucket", withBuckets(["photos", "logs"], ["photos"]), "- leaving"],
+    ["a forced replacement", { ...removing, isForced: true }, "- leaving"],
+  ] as const) {
+    it(`counts as "${expected}" while running and terminating in ${title}`, () => {
+      const groups = [pod(keyless), pod(keyless, terminating)].map((one) => groupOf(situation, one));
+      assert.equal(groups.join(" "), expected);
+    });
+  }
+
+  it("does not stop a repeated grant", () => {
+    const usage = { period: periodOfHiddenKey(creds), pods: [pod(keyless)] };
+    assert.equal(groupIn(holdersBeforeReissue(usage, now)), "-");
   });
 });
 

@@ -6,7 +6,8 @@ import { timestamp, type FakeApiServer } from "../memory/fake-api-server";
 /**
  * What changes the Pod template when the key changes. A Job has no rollout, whatever happens to its template.
  * `recreate` is `plain` with the strategy `Recreate`. `sidecar` is `plain` with a second container, which restarts once,
- * after the first change of the key. Its Pod then holds two keys.
+ * after the first change of the key. Its Pod then holds two keys. `keyless` is `plain`, but reads only
+ * `BUCKET_NAME`: its `Holder` has the key of the time at which it started, only to say whose bucket it uses.
  */
 export const applicationKinds = [
   "annotated",
@@ -16,6 +17,7 @@ export const applicationKinds = [
   "job",
   "recreate",
   "sidecar",
+  "keyless",
 ] as const;
 export type ApplicationKind = (typeof applicationKinds)[number];
 
@@ -47,7 +49,10 @@ interface Start {
 
 interface Container {
   readonly name: string;
-  readonly envFrom: EnvFrom;
+  readonly envFrom?: EnvFrom;
+  readonly env?: readonly [
+    { readonly name: string; readonly valueFrom: { readonly secretKeyRef: EnvFrom[0]["secretRef"] } },
+  ];
 }
 
 interface Pod {
@@ -94,7 +99,7 @@ export class FakeApplication {
   get holders(): Holder[] {
     return this.#pods.flatMap(({ started, restarted, template, revision, exitsAt }) => {
       const isLeaving = exitsAt !== undefined || revision < this.#revision;
-      const secret = `${this.namespace}/${template.spec.containers[0].envFrom[0].secretRef.name}`;
+      const secret = `${this.namespace}/${secretNameOf(template)}`;
       const logins = new Set([started, restarted].flatMap((start) => start?.login ?? []));
       return [...logins].map((login) => ({
         application: this.name,
@@ -130,11 +135,13 @@ export class FakeApplication {
       key.startsWith("kubectl."),
     );
     const labels = { app: this.name };
+    const secretKeyRef = { ...envFrom[0].secretRef, key: "BUCKET_NAME" };
+    const env = [{ name: "BUCKET_NAME", valueFrom: { secretKeyRef } }] as const;
     const template: Template = {
       metadata: { labels, annotations: { ...Object.fromEntries(others), ...annotations } },
       spec: {
         containers: [
-          { name: "main", envFrom },
+          { name: "main", ...(this.kind === "keyless" ? { env } : { envFrom }) },
           ...(this.kind === "sidecar" ? [{ name: "sidecar", envFrom }] : []),
         ],
       },
@@ -149,7 +156,7 @@ export class FakeApplication {
     const { template } = this;
     if (template === undefined || this.kind === "job") this.delete();
     else
-      this.apply(template.spec.containers[0].envFrom, {
+      this.apply([{ secretRef: { name: secretNameOf(template) } }], {
         ...template.metadata.annotations,
         reloaded: timestamp(),
       });
@@ -259,8 +266,8 @@ export class FakeApplication {
     });
   }
 
-  #loginFor({ spec }: Template): Login | undefined {
-    return loginIn(this.server.get("secrets", this.namespace, spec.containers[0].envFrom[0].secretRef.name));
+  #loginFor(template: Template): Login | undefined {
+    return loginIn(this.server.get("secrets", this.namespace, secretNameOf(template)));
   }
 
   #metadata(name: string, revision = this.#revision) {
@@ -281,6 +288,11 @@ export class FakeApplication {
   get #object(): KubernetesObject | undefined {
     return this.server.get(this.#plural, this.namespace, this.name);
   }
+}
+
+function secretNameOf({ spec }: Template): string {
+  const [{ envFrom, env }] = spec.containers;
+  return (envFrom?.[0].secretRef ?? env?.[0].valueFrom.secretKeyRef)?.name ?? "";
 }
 
 function restartSidecar(pod: Pod, present: Start): void {

@@ -20,6 +20,19 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   ),
   "keep the key of a failed update whose revert finds that one of two containers has restarted with it":
     staging(`${app}; start-pods of=a kind=sidecar; wrap slot=a; up-failing-rollout`, "failed 1, failed 1"),
+  "keep no key for a Pod that reads only the bucket's name, but wait for it in a removal": staging(
+    `${app}; start-pods of=a kind=keyless stalls; change-mode slot=a mode=ro; up; restart-pods; change-trigger of=a; up
+    remove slot=a; up`,
+    "succeeded 0, succeeded 0, succeeded 0",
+  ),
+  "keep no key for a Pod that reads only the bucket's name from a former Secret": staging(
+    `${app}; start-pods of=a kind=keyless; toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
+    "succeeded 0, succeeded 0",
+  ),
+  "keep no key for a Pod that reads only the bucket's name from the Secret of a claim's access": staging(
+    "add-claim slot=a access=rw; up; start-pods of=a kind=keyless; change-trigger of=a; up",
+    "succeeded 0",
+  ),
   "keep both keys of a Pod in which one of two containers has restarted": staging(
     `${app}; start-pods of=a kind=sidecar; change-mode slot=a mode=ro; up; change-mode slot=a mode=wo; up
     restart-pods; up`,

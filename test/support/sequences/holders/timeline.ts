@@ -1,4 +1,5 @@
 import { mock } from "node:test";
+import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
 import type { StateResource } from "../executors/executor";
 import { load } from "../memory/built";
@@ -73,6 +74,8 @@ export class Timeline {
     workload: StateResource | undefined,
   ): FakeApplication | undefined {
     const [namespace, name] = [String(secret.outputs["namespace"]), String(secret.outputs["name"])];
+    const bucketName = fieldAt(this.server.get("secrets", namespace, name), "data", "BUCKET_NAME");
+    if (kind === "keyless" && bucketName === undefined) return undefined;
     const application = new FakeApplication(
       this.server,
       namespace,

@@ -108,7 +108,8 @@ function objectionsToKeptKeys(run: Run): { text: string; objection: Objection }[
 
 function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & Ending): Objection {
   const { at } = key;
-  const holders = run.command.ignoresPods ? [] : key.holders;
+  const users = run.command.ignoresPods ? [] : key.holders;
+  const holders = users.filter(({ kind }) => kind !== "keyless");
   const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
   // After an import, a claim revokes the account whose key the state lacks, and then grants it again.
@@ -119,8 +120,10 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
     if (holders.length > 0 && whenInUse !== "revoke") return `under ${names(holders)}`;
     return objectionToSilence(run, holders);
   }
-  const leaving = holders.filter(({ isLeaving }) => isLeaving);
-  if (key.accessRemoved || isDeletedFirst) {
+  // A bucket may be deleted right after its access, so that wait includes the Pods without a key.
+  const mayLoseBucket = key.accessRemoved === true || isDeletedFirst;
+  const leaving = (mayLoseBucket ? users : holders).filter(({ isLeaving }) => isLeaving);
+  if (mayLoseBucket) {
     if (run.command.unreachable === "cluster") return undefined;
     const misled = holders.filter((holder) => isRestoredFor(run, holder));
     if (misled.length > 0) return `under ${names(misled)}, by a revert that gave the Secret its earlier key`;
@@ -159,7 +162,8 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
 
 function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection {
   const { overlapHours, whenInUse } = rotationOf(run, key);
-  const holding = (holders: readonly Holder[]) => holders.filter(({ login }) => login === key.login);
+  const holding = (holders: readonly Holder[]) =>
+    holders.filter(({ login, kind }) => login === key.login && kind !== "keyless");
   const staying = holding(events.holdersAfter).filter(({ isLeaving }) => !isLeaving);
   const isJustReplaced = key.lastPublished >= events.startedAt && run.stack.inForce.length === 1;
   // An imported state can have an earlier secret of its current account, which is no waiting key.
@@ -188,7 +192,9 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   const holders = holding([...events.holdersBefore, ...events.holdersAfter]);
   if (holders.length === 0) {
     // No Pod shows which key it has read, so one with the team's key from an adopted Secret counts as a holder.
-    const lookAlike = events.holdersBefore.filter(({ login }) => isForeign(accountOf(login)));
+    const lookAlike = events.holdersBefore.filter(
+      ({ login, kind }) => isForeign(accountOf(login)) && kind !== "keyless",
+    );
     const isNamed = lookAlike.some((holder) => objectionToSilence(run, [holder]) === undefined);
     return isNamed ? undefined : "although no Pod held it";
   }
