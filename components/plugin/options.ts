@@ -41,6 +41,8 @@ export class OptionReader {
         : { replacementTrigger: toInput({ ...unmarked, value: trigger.toJavaScript() }) }),
       ...(timeouts === undefined ? {} : { customTimeouts: timeouts }),
       ...(hooks === undefined ? {} : { hooks }),
+      // For the component's warning.
+      ...(request.getDeletebeforereplace() === true ? { deleteBeforeReplace: true } : {}),
     };
   }
 

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { conflictInput } from "./cluster-conflict";
+import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
@@ -50,6 +51,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         ),
       );
     }
+    warnOfIgnoredOptions(`${type} ${name}`, opts ?? {}, ignoredByDynamicResources);
     // The aliases are known only after the SDK's constructor has run.
     let constructed: ((resource: pulumi.Resource) => void) | undefined;
     const namesNewData = generatesDataName(type, props);

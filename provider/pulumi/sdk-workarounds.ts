@@ -251,6 +251,11 @@ export function typeToken(resource: pulumi.Resource): string {
   return fieldsOf(resource).__pulumiType ?? "unknown";
 }
 
+/** The number of transformations that apply to a resource, including those of its ancestors and of the stack. */
+export function transformationCount(resource: pulumi.Resource): number {
+  return fieldsOf(resource).__transformations?.length ?? 0;
+}
+
 /**
  * Call from a transformation of `resource`. Runs `last` after those of its ancestors and of the stack.
  *

@@ -17,6 +17,10 @@ interface InputCodes {
   DuplicateName: never;
   /** The resource does not support `import`, `deletedWith` or lookup by id. Remove the option. Adopt buckets with `existingBucketId`. */
   UnsupportedOption: never;
+  /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). */
+  OptionIgnored: never;
+  /** A warning: Pulumi runs a component's `beforeDelete` hook after it has deleted the component's keys, objects and data. [Move the hook](resource-options.md#run-a-hook-before-a-deletion). */
+  HookTooLate: never;
   /** A newer version of pulumi-cosi wrote the state. Install the tarball of that version. */
   UnsupportedState: never;
   /** The installed `@pulumi/pulumi` lacks or has changed a private function or field that this package needs. Install the version in the message, or a newer pulumi-cosi. */

@@ -54,6 +54,11 @@ describe("the plugin's components", () => {
     assert.deepEqual([plugin.output, ...engine.logs.filter(({ severity }) => severity !== "DEBUG")], [""]);
   }
 
+  function takeWarnings() {
+    const shown = engine.logs.splice(0).filter(({ severity }) => severity !== "DEBUG");
+    return shown.map(({ severity, message }) => (severity === "WARNING" ? message : "not a warning"));
+  }
+
   it("has a class for every component of the schema", async () => {
     const tokens = Object.entries(schema.resources).filter(([, resource]) => "isComponent" in resource);
     assert.ok(tokens.length > 15);
@@ -157,6 +162,23 @@ describe("the plugin's components", () => {
       assert.deepEqual(monitor.of("Bucket", name).request.getDependenciesList(), [driverUrn]);
       assert.ok(monitor.of("Secret", name).request.getDependenciesList().includes(namespaceUrn));
     }
+  });
+
+  it("warns of a beforeDelete hook, and of the options that have no effect", async () => {
+    const request = new ConstructRequest()
+      .setResourceHooks(new ConstructRequest.ResourceHooksBinding().setBeforeDeleteList(["backup"]))
+      .setCustomtimeouts(new ConstructRequest.CustomTimeouts())
+      .setReplaceonchangesList(["namespace"])
+      .setDeletebeforereplace(true);
+    await construct("index:AppBucket", "hooked", app, request);
+    assert.deepEqual(
+      takeWarnings().map((message) => /^\[\w+\] AppBucket hooked: the \w+ \w+/.exec(message)?.[0]),
+      [
+        "[OptionIgnored] AppBucket hooked: the option replaceOnChanges",
+        "[OptionIgnored] AppBucket hooked: the option deleteBeforeReplace",
+        "[HookTooLate] AppBucket hooked: the beforeDelete hook",
+      ],
+    );
   });
 
   it("keeps the secret parts of inputs secret, and no others", async () => {
@@ -269,6 +291,7 @@ describe("the plugin's components", () => {
       [["old", "my:index:Old"]],
     );
     assert.deepEqual([child?.protect, child?.ignorechangesList], [true, ["settings.versioning"]]);
+    assert.match(takeWarnings().join(), /^\[OptionIgnored\] AppBucket options: the option replaceWith /);
   });
 
   it("sets up each cluster once, under a name that does not depend on the order", async () => {

@@ -1,0 +1,45 @@
+// Pulumi accepts every option on every resource. These warnings name the ones that do less than on a native resource.
+import * as pulumi from "@pulumi/pulumi";
+import { withCode } from "../util/errors";
+
+type Options = pulumi.ComponentResourceOptions & pulumi.CustomResourceOptions;
+
+/** Why each option has no effect, and what to do instead. */
+export type IgnoredOptions = Readonly<Partial<Record<keyof Options | `hooks.${Hook}`, string>>>;
+
+type Hook = keyof pulumi.ResourceHookBinding;
+
+/** The options that neither a component nor a dynamic resource supports. */
+export const ignoredEverywhere = {
+  customTimeouts:
+    "Set the Driver's callTimeoutSeconds, or the resource's own timeout argument, such as timeoutSeconds.",
+  envVarMappings: "It applies only to provider resources. Set the Driver's environment instead.",
+} satisfies IgnoredOptions;
+
+/** The options that a dynamic resource does not support. */
+export const ignoredByDynamicResources: IgnoredOptions = {
+  ...ignoredEverywhere,
+  replaceOnChanges: "An input that changes in place is still updated in place. Use replacementTrigger.",
+};
+
+/**
+ * Warns in every preview and update. The warning is not attached to the resource, because it would then wait for the
+ * registration, and be lost if that fails.
+ *
+ * @param subject The resource's type and name.
+ */
+export function warnOfIgnoredOptions(subject: string, opts: Options, ignored: IgnoredOptions): void {
+  for (const [path, advice] of Object.entries(ignored)) {
+    const [option = "", hook] = path.split(".");
+    const value: unknown = hook === undefined ? Reflect.get(opts, option) : opts.hooks?.[hook as Hook];
+    if (option === "replacementTrigger" ? (value ?? null) === null : isEmpty(value)) continue;
+    const text = `${subject}: the option ${path} has no effect. ${advice} See docs/resource-options.md.`;
+    void pulumi.log.warn(withCode("OptionIgnored", text));
+  }
+}
+
+/** The SDKs of other languages send an absent option as an empty one. */
+function isEmpty(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return !value;
+  return Object.values(value).every((member) => member === undefined || member === "");
+}
