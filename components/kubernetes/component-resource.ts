@@ -26,12 +26,8 @@ export abstract class ComponentResource extends pulumi.ComponentResource {
     // Before the transformations, which often give one option to every resource of a stack.
     warnOfComponentOptions(className, name, opts);
     const registration: Registration = { opts, descendants: [] };
-    super(
-      type,
-      name,
-      {},
-      { ...opts, transformations: [recording(registration), ...(opts.transformations ?? [])] },
-    );
+    const transformations = [recording(registration), ...(opts.transformations ?? [])];
+    super(type, name, {}, { ...neverReplaced(opts), transformations });
     registrations.set(this, registration);
     warnOfLateHook(className, name, registration.opts);
   }
@@ -44,13 +40,24 @@ export abstract class ComponentResource extends pulumi.ComponentResource {
   }
 }
 
-/** A transformation that changes nothing. It sees the component first, and then each descendant. */
+/**
+ * Pulumi would replace only the component's own entry. Under `retainOnDelete`, a key has `deletedWith` the component, so
+ * it would be replaced too, but never revoked.
+ */
+function neverReplaced(opts: pulumi.ComponentResourceOptions): pulumi.ComponentResourceOptions {
+  return { ...opts, replacementTrigger: undefined, replaceWith: [] };
+}
+
+/** A transformation that sees the component first, and then each descendant. */
 function recording(registration: Registration): pulumi.ResourceTransformation {
   let hasSeenComponent = false;
   return ({ resource }) => {
     if (hasSeenComponent) registration.descendants.push(resource);
     else if (transformationCount(resource) > 1)
-      appendTransformation(resource, ({ opts }) => void (registration.opts = opts));
+      appendTransformation(resource, ({ props, opts }) => {
+        registration.opts = opts;
+        return { props, opts: neverReplaced(opts) };
+      });
     hasSeenComponent = true;
     return undefined;
   };

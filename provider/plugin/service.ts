@@ -20,7 +20,8 @@ import { Status } from "@pulumi/pulumi/proto/status_pb";
 import { Any } from "google-protobuf/google/protobuf/any_pb";
 import { errorText } from "../util/error-text";
 import { FailedResourceError } from "../pulumi/failed";
-import { errorDetail, isExpected } from "../util/errors";
+import { ignoredEverywhere } from "../pulumi/ignored-options";
+import { errorDetail, isExpected, withCode } from "../util/errors";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
@@ -57,6 +58,13 @@ function mayReplaceComponent(request: messages.CheckRequest): boolean {
   const isNew = Object.keys(fromStruct(request.getOlds())).length === 0;
   const news = fromStruct(request.getNews());
   return isNew && ["name", "existingBucketId", "existingDeploymentId"].some((input) => input in news);
+}
+
+/** Pulumi passes the option `customTimeouts` only with the call that it limits. */
+function warnOfTimeout(ctx: RunContext, request: messages.CreateRequest | messages.UpdateRequest): void {
+  if (request.getTimeout() === 0) return;
+  const text = `the option customTimeouts has no effect. ${ignoredEverywhere.customTimeouts}`;
+  ctx.log.warn(kindOfRequest(request).type, parseUrn(request.getUrn()).name, withCode("OptionIgnored", text));
 }
 
 function connectEngine(address: string): void {
@@ -188,6 +196,7 @@ export function providerService(
     create: resourceCall(async (request: messages.CreateRequest) => {
       const kind = kindOfRequest(request);
       const inputs = fromStruct(request.getProperties());
+      warnOfTimeout(ctx, request);
       if (request.getPreview()) {
         const outputs = calls.previewOfCreate(kind, inputs);
         if ("reference" in outputs) previewed.set(request.getUrn(), outputs["reference"]);
@@ -214,6 +223,7 @@ export function providerService(
       const kind = kindOfRequest(request);
       const olds = { inputs: fromStruct(request.getOldInputs()), outputs: fromStruct(request.getOlds()) };
       const news = fromStruct(request.getNews());
+      warnOfTimeout(ctx, request);
       const outputs = request.getPreview()
         ? calls.previewOfUpdate(kind, olds, news)
         : await calls.update(ctx, kind, request.getId(), olds, news);

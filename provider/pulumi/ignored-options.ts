@@ -16,9 +16,14 @@ export const ignoredEverywhere = {
   envVarMappings: "It applies only to provider resources. Set the Driver's environment instead.",
 } satisfies IgnoredOptions;
 
+const noPlugin = "The resource's provider is part of the installed pulumi-cosi package.";
+
 /** The options that a dynamic resource does not support. */
 export const ignoredByDynamicResources: IgnoredOptions = {
   ...ignoredEverywhere,
+  version: noPlugin,
+  pluginDownloadURL: noPlugin,
+  providers: "It applies only to components.",
   replaceOnChanges: "An input that changes in place is still updated in place. Use replacementTrigger.",
 };
 

@@ -57,7 +57,7 @@ export function bucketReplacementOrder(
 }
 
 /**
- * Translates `ignoreChanges` from argument names to the input names that Pulumi compares.
+ * Translates `ignoreChanges` and `hideDiffs` from argument names to the input names that Pulumi compares.
  *
  * @param inputs Maps each argument to its inputs, where the names differ.
  */
@@ -65,14 +65,18 @@ export function ignoringInputs(
   opts: pulumi.CustomResourceOptions,
   inputs: Readonly<Record<string, readonly string[]>>,
 ): pulumi.CustomResourceOptions {
-  const { ignoreChanges } = opts;
-  if (ignoreChanges === undefined) return opts;
-  const named = ignoreChanges.flatMap((path) => {
+  const { ignoreChanges, hideDiffs } = opts;
+  const translate = (path: string) => {
     const [argument = ""] = /^\w+/.exec(path) ?? [];
     const carriers = Object.hasOwn(inputs, argument) ? inputs[argument] : undefined;
     return carriers?.map((input) => `${input}${path.slice(argument.length)}`) ?? [path];
-  });
-  return { ...opts, ignoreChanges: named };
+  };
+  return {
+    ...opts,
+    ...(ignoreChanges && { ignoreChanges: ignoreChanges.flatMap(translate) }),
+    // It also hides outputs, which have the arguments' names.
+    ...(hideDiffs && { hideDiffs: [...new Set([...hideDiffs, ...hideDiffs.flatMap(translate)])] }),
+  };
 }
 
 /** The internal flags that `ignoreChanges` must preserve along with their public inputs. */

@@ -285,7 +285,7 @@ describe("the plugin's components", () => {
     const [own, child] = ["AppBucket", "Bucket"].map((type) =>
       monitor.of(type, "options").request.toObject(),
     );
-    assert.deepEqual([own?.retainondelete, own?.replaceWithList], [true, [namespaceUrn]]);
+    assert.deepEqual([own?.retainondelete, own?.replaceWithList], [true, []]);
     assert.deepEqual(
       own?.aliasesList.map(({ spec }) => [spec?.name, spec?.type]),
       [["old", "my:index:Old"]],

@@ -70,6 +70,14 @@ describe("the plugin's provider protocol", () => {
     return plugin.checkAndCreate(readers, { bucket: outputs["reference"], ...inputs });
   };
 
+  it("warns in a preview that customTimeouts has no effect", async () => {
+    const { inputs } = await plugin.check(store, { endpoint: driver.endpoint });
+    await plugin.previewCreate(store, inputs);
+    assert.doesNotMatch(JSON.stringify(engine.logs), /OptionIgnored/);
+    await plugin.previewCreate(store, inputs, 60);
+    assert.match(JSON.stringify(engine.logs.splice(0)), /\[OptionIgnored\] the option customTimeouts/);
+  });
+
   it("advertises support for secrets, previews, output values and resource references", async () => {
     const hands = await plugin.handshake(engine);
     assert.deepEqual(

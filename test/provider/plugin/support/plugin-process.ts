@@ -155,8 +155,13 @@ export class PluginProcess {
     return { id: reply.getId(), inputs, outputs: fromStruct(reply.getProperties()) };
   }
 
-  async previewCreate(urn: string, inputs: Properties): Promise<{ id: string; outputs: Properties }> {
+  async previewCreate(
+    urn: string,
+    inputs: Properties,
+    timeoutSeconds = 0,
+  ): Promise<{ id: string; outputs: Properties }> {
     const request = new messages.CreateRequest().setUrn(urn).setProperties(toStruct(inputs)).setPreview(true);
+    request.setTimeout(timeoutSeconds);
     const reply = await unary<messages.CreateResponse>((done) => this.client.create(request, done));
     return { id: reply.getId(), outputs: fromStruct(reply.getProperties()) };
   }
