@@ -1,4 +1,5 @@
 import { writeFile } from "node:fs/promises";
+import { userInfo } from "node:os";
 import { join } from "node:path";
 
 import { provideTool } from "../toolchain/toolchain";
@@ -146,6 +147,7 @@ async function nginx({ folder, routes, redirectPort, tls, timeoutSeconds }: Site
   );
   const config = `daemon off;
     master_process off;
+    user ${userInfo().username};
     pid ${folder}/nginx.pid;
     error_log stderr;
     events {}
