@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { LocalStore } from "../../../tools/local/store-access";
+import { failedResource, printed, wire } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { ClusteredGarage, deleting, FailingGarage, remove } from "../../support/stores/failing-garage";
 import { buckets } from "../../support/stores/garage-stack";
@@ -86,6 +87,45 @@ describe("an outage of one of two Garage nodes", () => {
     await client.delete("photos");
     await garage.assertNothingRemains();
   });
+});
+
+describe("a node that returns after a create has failed without a quorum", function () {
+  this.timeout(300_000);
+  const garage = new ClusteredGarage(2);
+  let requests = 0;
+  const routes = {
+    "the node that has the write": () => 0,
+    "the node that has missed it": () => 1,
+    "each node in turn": () => requests++ % 2,
+    "each node for three requests": () => Math.floor(requests++ / 3) % 2,
+    "the other node for each third request": () => Number(requests++ % 3 === 0),
+  };
+
+  for (const [route, nextNode] of Object.entries(routes)) {
+    for (const retries of [true, false]) {
+      it(`leaves nothing unnamed after ${retries ? "a retry and " : ""}a destroy through ${route}`, async () => {
+        garage.nextNode = () => 0;
+        await garage.killOne();
+        beginRun();
+        let outputs = wire((await failedResource(buckets.create(garage.inputs(0.5)))).properties);
+        await garage.cluster.recover();
+        garage.nextNode = nextNode;
+        beginRun();
+        if (retries) outputs = await buckets.update(outputs, garage.inputs(60));
+        else outputs = { ...outputs, driver: { ...(outputs["driver"] as object), retryBudgetSeconds: 60 } };
+        const warnings = await printed(() => remove(outputs));
+
+        const left = await garage.admin.call<{ id: string; name: string }[]>("ListKeys");
+        // The driver cannot know of the key if two listings in a row go to the node that lacks it.
+        if (!/has missed it|for three requests/.test(route)) assert.deepEqual(left, []);
+        for (const { id, name } of left) {
+          assert.ok(warnings.join().includes(`a key named "${name.replace(/ .*/, "")}" may remain`), name);
+          await garage.admin.call(`DeleteKey?id=${id}`);
+        }
+        await garage.assertNothingRemains();
+      });
+    }
+  }
 });
 
 describe("an outage of one of three Garage nodes", () => {

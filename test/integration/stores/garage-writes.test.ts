@@ -51,6 +51,50 @@ describe("a call that Garage fails after it has written", () => {
     assert.deepEqual(await garage.admin.contents(), garage.initial);
   });
 
+  describe("while a fake node that has missed the write responds to some requests", () => {
+    /** Fails the create after Garage has stored its key. */
+    async function failCreate(isStale: (request: StoreRequest) => boolean): Promise<void> {
+      garage.failOnce("CreateKey", garage.forward);
+      await assert.rejects(garage.server.client.create(garage.name), /UNAVAILABLE/);
+      const keys = await garage.admin.call<{ id: string; name: string }[]>("ListKeys");
+      const { id } = keys.find(({ name }) => name.startsWith(`cosi-bucket:${garage.name} `)) ?? assert.fail();
+      const reply = (status: number, body: object) => ({ status, headers: {}, body: JSON.stringify(body) });
+      garage.staleReply = (request) => {
+        const isList = request.url.includes("ListKeys");
+        if (!(isList || request.url.includes(id)) || !isStale(request)) return undefined;
+        if (!isList) return Promise.resolve(reply(404, { code: "NoSuchAccessKey" }));
+        const listing = garage.admin.call<{ id: string }[]>("ListKeys");
+        return listing.then((all) =>
+          reply(
+            200,
+            all.filter((key) => key.id !== id),
+          ),
+        );
+      };
+    }
+
+    async function assertCompletes(): Promise<void> {
+      await garage.server.client.create(garage.name);
+      await garage.server.client.delete(garage.name);
+      assert.deepEqual(await garage.admin.contents(), garage.initial);
+    }
+
+    it("completes the retry with a key that is listed but not found", async () => {
+      let rejections = 0;
+      await failCreate(({ url }) => !url.includes("ListKeys") && rejections++ % 3 < 2);
+      await assertCompletes();
+    });
+
+    it("deletes a key that the retry has not seen, and that only every other listing has", async () => {
+      let [listings, rejections] = [0, 0];
+      await failCreate(({ url }) =>
+        url.includes("ListKeys") ? listings++ % 2 === 0 : url.includes("DeleteKey") && rejections++ < 2,
+      );
+      await assertCompletes();
+      assert.ok(rejections > 0);
+    });
+  });
+
   it("does not claim a bucket that someone else creates under the name meanwhile", async () => {
     let foreign = "";
     garage.failOnce("AddBucketAlias", async () => {

@@ -5,7 +5,7 @@ import type { LocalStore } from "../../../tools/local/store-access";
 import { AccessStack } from "../access-stack";
 import type { Properties } from "../lifecycle";
 import { beginRun, closeConnections } from "../run";
-import { forwardTo, StoreProxy, type StoreRequest } from "../sequences/stores/store-proxy";
+import { forwardTo, StoreProxy, type StoreReply, type StoreRequest } from "../sequences/stores/store-proxy";
 import { startGarageCluster, type GarageCluster } from "./garage-cluster";
 import { buckets, GarageAdmin, garageDriver } from "./garage-stack";
 import { skipIfUnavailable, startStoreOrSkip } from "./start-or-skip";
@@ -28,6 +28,8 @@ export class FailingGarage {
   initial!: Awaited<ReturnType<GarageAdmin["contents"]>>;
   /** Returns the part of a write that Garage keeps before it responds with 503, or undefined if it succeeds. */
   partOf!: (operation: string, request: StoreRequest) => (() => Promise<unknown>) | undefined;
+  /** Returns the response of a node that has missed a write, or undefined to let Garage respond. */
+  staleReply!: (request: StoreRequest) => Promise<StoreReply> | undefined;
   readonly #servers: { stop(): Promise<void> }[] = [];
 
   constructor() {
@@ -43,6 +45,7 @@ export class FailingGarage {
     beforeEach(async () => {
       this.name = `photos-${++count}`;
       this.partOf = () => undefined;
+      this.staleReply = () => undefined;
       this.initial = await this.admin.contents();
       beginRun();
     });
@@ -77,7 +80,7 @@ export class FailingGarage {
     const { endpoint } = await StoreProxy.start(async (request) => {
       const part =
         request.method === "POST" ? this.partOf(request.url.split(/[/?]/)[2] ?? "", request) : undefined;
-      if (part === undefined) return this.forward(request);
+      if (part === undefined) return this.staleReply(request) ?? this.forward(request);
       await part();
       return { status: 503, headers: {}, body: JSON.stringify({ code: "ServiceUnavailable" }) };
     }, true);
@@ -86,12 +89,15 @@ export class FailingGarage {
   }
 }
 
-/** A cluster, and a driver for its first node. Create it in a `describe`, to which it adds hooks. */
+/** A cluster, and a driver for its first node or for a load balancer. Create it in a `describe`, to which it adds hooks. */
 export class ClusteredGarage {
   cluster!: GarageCluster;
   server!: StoreDriver;
   admin!: GarageAdmin;
   readonly #servers: { stop(): Promise<void> }[] = [];
+
+  /** Chooses the node for each request to the admin API. */
+  nextNode = () => 0;
 
   constructor(size: number) {
     const start = (context: Mocha.Context) => this.#start(context, size);
@@ -135,7 +141,13 @@ export class ClusteredGarage {
     this.#servers.unshift(this.cluster);
     const [{ endpoint, admin } = assert.fail()] = this.cluster.nodes;
     this.admin = new GarageAdmin(admin);
-    this.server = await startStoreDriver({ endpoint, admin, region: "garage" } as LocalStore);
+    const nodes = this.cluster.nodes.map((node) => forwardTo(node.admin.endpoint));
+    const balancer = await StoreProxy.start(
+      (request) => (nodes[this.nextNode()] ?? assert.fail())(request),
+      true,
+    );
+    const balanced = { ...admin, endpoint: balancer.endpoint };
+    this.server = await startStoreDriver({ endpoint, admin: balanced, region: "garage" } as LocalStore);
     this.#servers.unshift(this.server);
   }
 }

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import type { AccessKey } from "../../core/backend";
 import { kindOf, rejectionReason, unlessGone } from "../../core/store-error";
@@ -14,6 +15,8 @@ export interface GarageKey {
   readonly deleting: string | undefined;
   /** The account has a newer key, and the driver has begun to delete this one. The name then ends with `replaced`. */
   readonly isReplaced: boolean;
+  /** In milliseconds, by the clock of a Garage node. Only ListKeys reports it. */
+  readonly created?: number;
 }
 
 /** A bucket and the keys that have access to it. */
@@ -41,12 +44,19 @@ export const MAX_LISTED = 10_000;
 /** Every resource stores them in its state. */
 const MAX_NODE_IDS = 8;
 
+/** The nodes exchange the writes that some have missed within about half a minute of an outage. */
+export const DISAGREEMENT_MS = 40_000;
+
+/** A key counts as deleted once this many listings in a row lack it. */
+const LISTINGS_WITHOUT_KEY = 3;
+
 /** Every valid token may send this request, whatever its scope. */
 const TOKEN_INFO: AdminRequest = { method: "GET", path: "/v2/GetCurrentAdminTokenInfo" };
 
 /**
  * Garage's admin API v2. A node stores each write before it knows whether enough other nodes have it, and most calls
- * make several writes. A call that fails may therefore have taken effect, wholly or in part.
+ * make several writes. A call that fails may therefore have taken effect, wholly or in part. Until the nodes have
+ * exchanged such a write, one response can show it and the next one not.
  */
 export class GarageApi {
   constructor(private readonly api: AdminApi) {}
@@ -126,7 +136,13 @@ export class GarageApi {
     }
     return all
       .filter((key) => labelOf(key) === label || stringMember(key, "id") === alsoId)
-      .map((key) => toKey(key, "id"));
+      .map((key) => ({ ...toKey(key, "id"), created: createdAt(key) }));
+  }
+
+  /** Like {@link keys}, for a cleanup that no later call repeats. A load balancer sends the second listing to another node. */
+  async keysOnAnyNode(label: string, alsoId?: string): Promise<GarageKey[]> {
+    const both = [...(await this.keys(label, alsoId)), ...(await this.keys(label, alsoId))];
+    return [...new Map(both.map((key) => [key.id, key])).values()];
   }
 
   async createKey(label: string, record: Tags): Promise<AccessKey> {
@@ -171,7 +187,33 @@ export class GarageApi {
     try {
       return await this.api.call(request);
     } catch (error) {
+      if (isUnknownKey(error)) return this.#repeatWhileListed(request, error);
       throw isDenied(error) ? await this.#explainDenial(request, error) : error;
+    }
+  }
+
+  /** One node's NoSuchAccessKey does not prove that a key is deleted, because the driver has its ID from another response. */
+  async #repeatWhileListed(request: AdminRequest, rejection: Error): Promise<unknown> {
+    const [deadline, text] = [Date.now() + DISAGREEMENT_MS, JSON.stringify(request)];
+    for (let pause = 50; ; pause = Math.min(2 * pause, 2000)) {
+      let listed: unknown;
+      for (let count = 0; listed === undefined && count < LISTINGS_WITHOUT_KEY; count++)
+        listed = (await this.listKeys()).find((key) => text.includes(stringMember(key, "id")));
+      if (listed === undefined) throw rejection;
+      if (Date.now() > deadline) {
+        throw new DriverError(
+          "unavailable",
+          `Garage's nodes disagree about the key "${labelOf(listed)}", which is listed but not found; ` +
+            "check `garage status`, and try again when all nodes are connected",
+          { cause: rejection },
+        );
+      }
+      await sleep(pause);
+      try {
+        return await this.api.call(request);
+      } catch (error) {
+        if (!isUnknownKey(error)) throw error;
+      }
     }
   }
 
@@ -201,6 +243,10 @@ export class GarageApi {
       `${garage} denies the request, because the scope of the admin token lacks ${operation}`,
     );
   }
+}
+
+function isUnknownKey(error: unknown): error is Error {
+  return error instanceof Error && error.name === "NoSuchAccessKey";
 }
 
 function isDenied(error: unknown): error is Error {

@@ -5,7 +5,7 @@ import type { CreateIntents } from "../../core/backend";
 import { rejectionReason, unlessGone } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
 import { stringMember } from "../admin-api";
-import { type GarageApi, type GarageBucket, type GarageKey, createdAt } from "./api";
+import { DISAGREEMENT_MS, type GarageApi, type GarageBucket, type GarageKey, createdAt } from "./api";
 import {
   FULL_ACCESS,
   type OwnershipKeys,
@@ -117,7 +117,16 @@ export class GarageCreates implements CreateIntents {
   }
 
   async drop(name: string): Promise<void> {
-    await this.#deleteUnused(await this.keys.keysOf(name));
+    const keys = await this.keys.keysOf(name, "keysOnAnyNode");
+    await this.#deleteUnused(keys);
+    // The nodes may not agree yet about an attempt that failed before the one that wrote this key.
+    const isRecent = keys.some(({ created = 0 }) => Date.now() - created < DISAGREEMENT_MS);
+    if (isRecent && (await this.api.nodeIds().catch(() => [])).length > 1) {
+      warnCaller(
+        `If Garage lacked a quorum during an earlier attempt to create it, a key named ${quote(labelFor(name))} may ` +
+          "remain on a node that has not responded. Look for it with `garage key list` in a minute, and delete it.",
+      );
+    }
   }
 
   /**

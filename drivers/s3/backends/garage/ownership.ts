@@ -61,8 +61,10 @@ export class OwnershipKeys {
   }
 
   /** The ownership keys of this driver for a name, including those without a bucket. */
-  async keysOf(name: string): Promise<GarageKey[]> {
-    return (await this.api.keys(labelFor(name))).filter(({ record }) => record[TAG.driver] === this.driver);
+  async keysOf(name: string, listing: "keys" | "keysOnAnyNode" = "keys"): Promise<GarageKey[]> {
+    return (await this.api[listing](labelFor(name))).filter(
+      ({ record }) => record[TAG.driver] === this.driver,
+    );
   }
 
   /** The existing buckets whose record an ownership key holds. Normally, there is at most one. */

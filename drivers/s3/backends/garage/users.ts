@@ -17,11 +17,12 @@ import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
  */
 export function garageUsers(api: GarageApi, store: Store): UserStore {
   // The name of a key holds both its label and its record, so a renamed key is found only by its ID.
-  const keysOf = async (user: string) =>
-    (await api.keys(user, issuedKeyId(user))).filter(
+  const keysOf = async (user: string, listing: "keys" | "keysOnAnyNode" = "keys") =>
+    (await api[listing](user, issuedKeyId(user))).filter(
       (key) => key.label === user || !isOfOtherAccount(key, user),
     );
-  const ownKeys = async (user: string) => (await keysOf(user)).filter(({ record }) => TAG.driver in record);
+  const ownKeys = async (...search: Parameters<typeof keysOf>) =>
+    (await keysOf(...search)).filter(({ record }) => TAG.driver in record);
   const mainKey = async (user: string) => {
     const keys = await keysOf(user);
     const issued = keys.find(({ id }) => id === issuedKeyId(user));
@@ -79,7 +80,7 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
       }
     },
     resetKey: async (user) => resetKey(api, await ownKeys(user)),
-    remove: async (user) => api.deleteKeys(await ownKeys(user)),
+    remove: async (user) => api.deleteKeys(await ownKeys(user, "keysOnAnyNode")),
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
     hasKey: async (user, keyId) => (await keysOf(user)).some(({ id }) => id === keyId),
     removeUnrecorded: async (user, keyId) =>
