@@ -1,6 +1,6 @@
 import { DriverError } from "../../common/driver-error";
 import type { CreateIntents, UserStore } from "../core/backend";
-import { kindOf, reasonOf } from "../core/store-error";
+import { isReadOnlyIam, kindOf, reasonOf } from "../core/store-error";
 import { TAG } from "../core/tags";
 import { intentUserName } from "../core/user-names";
 
@@ -33,7 +33,7 @@ export function userIntents(users: UserStore, driver: string): CreateIntents {
 /** The intent is the first request of a create that needs more than an S3 key. */
 function recommendPlain(error: unknown): never {
   const kind = kindOf(error);
-  if (kind !== "permission-denied" && kind !== "failed-precondition") throw error;
+  if (isReadOnlyIam(error) || (kind !== "permission-denied" && kind !== "failed-precondition")) throw error;
   const advice = "to manage buckets with only an S3 key, set S3_DRIVER_BACKEND=s3";
   throw new DriverError(kind, `${reasonOf(error)}; ${advice}`, { cause: error });
 }

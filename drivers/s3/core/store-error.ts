@@ -99,7 +99,7 @@ export function kindOf(error: unknown): ErrorKind {
   if (error instanceof DriverError) {
     return error.kind;
   }
-  if (isIamQuota(error)) return "failed-precondition";
+  if (isIamQuota(error) || isReadOnlyIam(error)) return "failed-precondition";
   if (isKeyRejectedByGarage(error)) return "unauthenticated";
   const known = kindOfCode(codeOf(error));
   if (known !== undefined) {
@@ -127,6 +127,11 @@ function isIamQuota(error: unknown): boolean {
     error instanceof Error &&
     /(Users|Roles|Policies)PerAccount|policy ?size/i.test(error.message)
   );
+}
+
+/** SeaweedFS's default. Its code is that of a missing permission. */
+export function isReadOnlyIam(error: unknown): boolean {
+  return error instanceof Error && error.message.includes("IAM write operations are disabled");
 }
 
 /** Garage has the same code for a key that it cannot authenticate and for a missing permission. */
@@ -241,6 +246,24 @@ const ADVICE: Partial<Record<ErrorKind, string>> = {
   "out-of-range": "; check the driver's region",
 };
 
+/** Names the setting where a store's defaults cause the error. @param request - see {@link traced}. */
+function adviceFor(error: unknown, request: string): string {
+  const kind = kindOf(error);
+  if (kind === "permission-denied" && /^\w+ \/admin\/(user|bucket) /.test(request)) {
+    return (
+      "; the driver's credentials lack administrator rights; give them to their Ceph user with " +
+      "`radosgw-admin caps add --uid <user> --caps 'users=*;buckets=*;user-policy=*'`"
+    );
+  }
+  // Without identities, SeaweedFS accepts every key for S3 and none for IAM.
+  const identities =
+    codeOf(error) === "InvalidClientTokenId" && !/ at (AWS$|\S+\.amazonaws\.)/.test(request)
+      ? "; if this is SeaweedFS without identities, give it an administrator with -config for `weed s3`, " +
+        "-s3.config for `weed server`, or s3.enableAuth in its Helm chart"
+      : "";
+  return identities + (ADVICE[kind] ?? "");
+}
+
 /** Logs a request's name, duration and outcome, never its content. Names the request on its error, for {@link reasonOf}. */
 export async function traced<T>(
   log: Log,
@@ -268,6 +291,12 @@ export function reasonOf(error: unknown): string {
   const [, endpoint] = / at (http\S+)$/.exec(String(request)) ?? [];
   const unreachable = describeConnectionError(error, endpoint);
   if (unreachable !== undefined) return unreachable;
+  if (isReadOnlyIam(error)) {
+    return (
+      `the IAM API of SeaweedFS at ${endpoint ?? "the endpoint"} is read-only, which is its default; restart it with ` +
+      "-iam.readOnly=false for `weed s3`, or -s3.iam.readOnly=false for `weed server`, `weed filer` and `weed mini`"
+    );
+  }
   const code = codeOf(error);
   const message = errorText(error).replace(/\s+/g, " ").trim();
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
@@ -278,7 +307,7 @@ export function reasonOf(error: unknown): string {
     : shorten(answer, MAX_REASON);
   const advice = isTlsError(code)
     ? "; TLS failed: check the store's certificate and S3_DRIVER_CA_FILE"
-    : (ADVICE[kindOf(error)] ?? "");
+    : adviceFor(error, String(request));
   return typeof request === "string" ? `${reason} (${request})${advice}` : reason;
 }
 
