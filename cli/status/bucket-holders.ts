@@ -3,18 +3,21 @@ import type { GetBucketReachResponse } from "../../gen/extension.v1/pulumicosi/e
 import { readBucketPolicy } from "../../policy/resources/bucket-policy";
 import {
   permissionsIn,
+  principalsOf,
   statementsOf,
-  textsIn,
   type BucketPermission,
   type PolicyStatement,
 } from "../../provider/contracts/extension/policy-rights";
-import { isRecord } from "../../provider/util/values";
+import { readList } from "../../provider/util/values";
 import { containsHidden, hiddenOrValue } from "../review/values";
 import type { Entry } from "./stored-access";
 
 export type Holder = GetBucketReachResponse["holders"][number];
 
 export const policySource = "the bucket policy";
+export const requestSource = "an unlisted grant";
+
+const policyPaths = ["settings.policy", "parameters.bucketPolicy"];
 
 /**
  * The holders of the response, and those of its bucket policy.
@@ -26,9 +29,7 @@ export function holdersIn(
   bucket: string,
   declarations: readonly Entry[],
 ): Holder[] {
-  const isSecret = declarations.some(({ shown }) =>
-    containsHidden(["settings.policy", "parameters.bucketPolicy"].map((path) => hiddenOrValue(shown, path))),
-  );
+  const isSecret = hasSecretPolicy(declarations);
   const statements = statementsOf(response.policy);
   const denials = statements.filter((one) => one["Effect"] === "Deny" && principalsOf(one).includes("*"));
   const holder = (kind: string, id: string, own: readonly PolicyStatement[]): Holder => {
@@ -49,7 +50,44 @@ export function holdersIn(
       ),
     ),
   ];
-  return [...ofPolicy.filter(({ permissions }) => permissions.length > 0), ...response.holders];
+  const known = [...ofPolicy.filter(({ permissions }) => permissions.length > 0), ...response.holders];
+  // A request adds only what no policy or grant explains, and a denial removes nothing.
+  const explained = known.flatMap(({ kind, permissions }) =>
+    kind === "anonymous" ? permissions.flatMap(({ rights }) => rights) : [],
+  );
+  const rights = (response.anonymous?.allowed ?? []).filter((right) => !explained.includes(right));
+  if (rights.length === 0) return known;
+  const permissions = [{ rights, objects: "*", isConditional: false }];
+  return [...known, { kind: "anonymous", id: "", source: requestSource, permissions, owner: "", origin: "" }];
+}
+
+export function hasSecretPolicy(declarations: readonly Entry[]): boolean {
+  return declarations.some(({ shown }) =>
+    containsHidden(policyPaths.map((path) => hiddenOrValue(shown, path))),
+  );
+}
+
+/** The policies that the program gives a bucket. */
+export function declaredPolicies(declarations: readonly Entry[]): unknown[] {
+  return declarations
+    .filter((entry) => !hasCopiedPolicy(entry))
+    .flatMap(({ outputs }) => policyPaths.map((path) => hiddenOrValue(outputs, path)));
+}
+
+/** A refresh replaces a changed policy in the state with the store's. Until the next update, it declares nothing. */
+export function hasCopiedPolicy({ outputs }: Entry): boolean {
+  return readList(outputs["__managedSettings"]).includes("policy");
+}
+
+/** The advice for a statement of the bucket policy that the program does not declare. */
+export function policyRemedy(declarations: readonly Entry[]): string {
+  const managesPolicy = (entry: Entry) =>
+    hasCopiedPolicy(entry) ||
+    ["settings.policy", "settings.publicRead"].some(
+      (path) => hiddenOrValue(entry.outputs, path) !== undefined,
+    );
+  if (declarations.some(managesPolicy)) return "Run `pulumi up --refresh` to restore the program's policy.";
+  return "The program does not declare that. Remove the statement in the store, or declare it in settings.policy.";
 }
 
 /** `review` and the policy pack use the same rule, so a policy that they call private is private here too. */
@@ -58,10 +96,6 @@ function isPublic(statement: PolicyStatement): boolean {
     statement["Effect"] === "Allow" &&
     readBucketPolicy(JSON.stringify({ Statement: statement })).rights.length > 0
   );
-}
-
-function principalsOf({ Principal }: PolicyStatement): string[] {
-  return isRecord(Principal) ? Object.values(Principal).flatMap(textsIn) : textsIn(Principal);
 }
 
 export function withoutPrefixes(permissions: readonly BucketPermission[]): BucketPermission[] {

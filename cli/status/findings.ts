@@ -9,24 +9,24 @@ import { modelNamed } from "../../provider/resources/model-registry";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
-import { judgePublicAccess } from "./public-access";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
 import { isDatabase, typed, type Entry, type StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
 import type { EditedObject } from "./written-entries";
 
-type Described = Omit<AccessStatus, "findings" | "allowed" | "notes" | "unchecked">;
+type Described = Omit<AccessStatus, "checks" | "findings" | "allowed" | "notes" | "unchecked">;
 
-/** The most urgent come first. */
+/** The most urgent come first. @param ofStatements The findings about the bucket's identity, the rights and public access. */
 export function findingsOf(
   status: Described,
   access: StoredAccess,
   observed: Observation | undefined,
+  ofStatements: readonly Finding[],
   now: number,
 ): Finding[] {
   return [
     ...(observed ? [...ofBuckets(status, access, observed), ...ofKey(access, observed)] : []),
-    ...judgePublicAccess(access, observed).findings,
+    ...ofStatements,
     ...ofSecret(status, access, observed),
     ...(observed
       ? [...findingsOfPods(access, observed), ...ofUntracked(observed), ...ofRights(observed)]

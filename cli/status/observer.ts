@@ -16,6 +16,8 @@ import {
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { accessGuard } from "../../provider/resources/bucket-access/access-guard";
+import { bucketGuard } from "../../provider/resources/bucket/bucket-guard";
+import { recordIn } from "../../provider/resources/bucket/lost-record";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
@@ -30,7 +32,15 @@ import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
 import { ReachObserver, type PublicObservation } from "./reach-observer";
-import { bucketKeyOf, typed, type Entry, type StoredAccess, type StoredSecret } from "./stored-access";
+import {
+  bucketKeyOf,
+  bucketsOf,
+  storedAccesses,
+  typed,
+  type Entry,
+  type StoredAccess,
+  type StoredSecret,
+} from "./stored-access";
 import { WorkloadIndex } from "./workload-index";
 import { findEdits } from "./written-entries";
 
@@ -38,6 +48,8 @@ import { findEdits } from "./written-entries";
 export interface Observation extends AccessObservation {
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
+  /** For each bucket of the access, its ownership record, if that was compared. */
+  readonly records?: readonly ReturnType<typeof recordIn>[];
   /** Absent if the store was not asked whether it has the buckets. */
   readonly publicAccess?: PublicObservation;
   /** The IDs of the waiting keys that the store no longer has. Absent if it was not asked. */
@@ -70,6 +82,7 @@ export class Observer {
   /** The calls for one bucket run in turn anyway. If the store stops, the accesses that queue here make none. */
   readonly #buckets = new KeyedLock();
   readonly #clusters = new Map<string, Promise<KubernetesClient>>();
+  #moved: ReadonlySet<string> | undefined;
 
   /** @param resources The whole state, in which another entry may have an account of the lineage. */
   constructor(
@@ -111,7 +124,7 @@ export class Observer {
         ...(await this.#ofBuckets(access)),
       };
     }
-    const observed = await observeAccess(this.ctx, outputs, this.resources);
+    const observed = await observeAccess(this.ctx, outputs, this.resources, { triesRights: true });
     // An absent account means nothing unless this is the right store, which a result for the account proves.
     const revoked =
       isUnchecked(observed.key) && isUnchecked(observed.rights)
@@ -122,18 +135,16 @@ export class Observer {
     return { ...observed, key, revoked, ...(await this.#ofBuckets(access)) };
   }
 
-  async #ofBuckets(access: StoredAccess): Promise<Pick<Observation, "missingBuckets" | "publicAccess">> {
-    const missingBuckets = await this.#missingBuckets(access);
-    if (isUnchecked(missingBuckets)) return { missingBuckets };
-    return { missingBuckets, publicAccess: await this.#reach.publicAccess(access, missingBuckets) };
+  async #ofBuckets(
+    access: StoredAccess,
+  ): Promise<Pick<Observation, "missingBuckets" | "records" | "publicAccess">> {
+    const found = await this.#findBuckets(access);
+    if (isUnchecked(found)) return { missingBuckets: found };
+    return { ...found, publicAccess: await this.#reach.publicAccess(access, found.missingBuckets) };
   }
 
   /** Asks on behalf of the account, whose record identifies the store even if the bucket is gone. */
-  async #missingBuckets({
-    entry,
-    bucket,
-    declarations,
-  }: StoredAccess): Promise<Observation["missingBuckets"]> {
+  async #findBuckets({ entry, bucket, declarations }: StoredAccess) {
     const { bucketId, additionalBuckets = [], driver, objects } = typed<AccessOutputs>(entry);
     const subject = [entry, bucket ?? entry]
       .map(typed<StoredResource>)
@@ -143,18 +154,33 @@ export class Observer {
     // A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created.
     if (!subject || !store || (driver.contract === "cosi-2020-07" && objects !== undefined))
       return unsupported;
-    const missing: number[] = [];
+    const missingBuckets: number[] = [];
+    const records: ReturnType<typeof recordIn>[] = [];
     for (const [index, id] of [bucketId, ...additionalBuckets.map((other) => other.bucketId)].entries()) {
       // The driver can then tell whether the name still leads to the bucket that the stack owns.
-      const isOwn = declarations[index]?.map(typed<BucketOutputs>).some(isOwned) === true;
-      const owners = { owners: ownersOf(subject), buckets: isOwn ? [id] : [], account: false };
+      const own = declarations[index]?.map(typed<BucketOutputs>).find(isOwned);
+      const ofBucket = own && bucketGuard(this.ctx).scopeOf(own);
+      const known = [...new Set([...ownersOf(subject), ...(ofBucket?.owners.owners ?? [])])];
+      const owners = { owners: known, buckets: own ? [id] : [], account: false };
       const scope: StoreScope = { expected: { ...store, bucketId: id }, owners, ownersAreComplete: true };
       const failure = await tryStore(this.ctx, subject, scope, "bucket");
       if (failure !== undefined) return failed(failure);
       if (scope.presence === undefined) return unsupported;
-      if (scope.presence === "missing") missing.push(index);
+      if (scope.presence === "missing") missingBuckets.push(index);
+      const record = own && ofBucket && recordIn({ ...scope, ...ofBucket }, own);
+      records.push(own && record === "none" && this.#hasMoved(own) ? "copy" : record);
     }
-    return missing;
+    return { missingBuckets, records };
+  }
+
+  /** Up to 0.7.0, only the accesses of a bucket recorded that they had moved to an accepted store. */
+  #hasMoved(bucket: BucketOutputs): boolean {
+    this.#moved ??= new Set(
+      storedAccesses(this.resources).flatMap((access) =>
+        access.entry.outputs["__formerStores"] === undefined ? [] : bucketsOf(access).map(({ key }) => key),
+      ),
+    );
+    return this.#moved.has(bucketKeyOf({ outputs: { ...bucket } }));
   }
 
   /** Only the controller can reach the store, so its objects stand for the account and the bucket. */

@@ -17,6 +17,8 @@ export interface PublicObservation {
   /** Each with the index of its bucket in the access. */
   readonly found: readonly (readonly [index: number, access: PublicAccess])[];
   readonly unchecked: readonly Unknown[];
+  /** For each bucket of the access, if the driver has responded. */
+  readonly responses: readonly (GetBucketReachResponse | undefined)[];
 }
 
 /** A store can need several requests for each of its users. */
@@ -31,6 +33,7 @@ export class ReachObserver {
   async publicAccess(access: StoredAccess, missing: readonly number[]): Promise<PublicObservation> {
     const found: [number, PublicAccess][] = [];
     const unchecked: Unknown[] = [];
+    const responses: GetBucketReachResponse[] = [];
     for (const [index, { id, key, shown }] of (isDatabase(access.entry) ? [] : bucketsOf(access)).entries()) {
       if (missing.includes(index)) continue;
       const client = accountClient(this.ctx, typed<AccessOutputs>(access.entry));
@@ -39,13 +42,14 @@ export class ReachObserver {
         client.getBucketReach({ bucketId: id, withAccounts: false }).catch(toUnknown);
       this.#withoutAccounts.set(key, asked);
       const response = await asked;
+      if (!isUnchecked(response)) responses[index] = response;
       unchecked.push(...(isUnchecked(response) ? [response] : response.anonymousUnchecked));
       const holders = isUnchecked(response) ? [] : holdersIn(response, id, access.declarations[index] ?? []);
       for (const { kind, source, permissions } of holders) {
         if (kind === "anonymous") found.push([index, { bucket: shown, source, permissions }]);
       }
     }
-    return { found, unchecked };
+    return { found, unchecked, responses };
   }
 
   /** One response for each bucket of the access. */

@@ -4,7 +4,7 @@ import type { Screen } from "../command";
 import { messageLines, uncheckedLines } from "./causes";
 import { coloured, fittedTable, wholeTable, wrapped, type Colour } from "./layout";
 import { renderReach } from "./render-reach";
-import type { AccessStatus, Finding, KeyStatus, Unchecked } from "./report";
+import type { AccessStatus, Check, Finding, KeyStatus, Unchecked } from "./report";
 import type { DeclaredRights } from "./stored-access";
 import { ageOf, count, dayOf, listed, timeOf } from "./text";
 
@@ -27,6 +27,7 @@ const verdictColours: Record<Verdict, Colour> = {
 
 const rightsCodes: readonly Finding["code"][] = [
   "changed-rights",
+  "denied-rights",
   "extra-group",
   "extra-policy",
   "extra-right",
@@ -126,11 +127,30 @@ export function renderDetails(access: AccessStatus, view: View): string {
   return paragraphs(
     alignedLines(rows),
     wholeTable(keyRows, view.screen),
+    ...(view.offline ? [] : renderChecks(access.checks, view.screen)),
     ...(access.reach ?? []).flatMap((reach) => renderReach(reach, view.screen)),
     findings.flatMap(({ message }) => wrapped(message, view.screen)),
     notesOf(access).flatMap((note) => wrapped(`Note: ${note}`, view.screen)),
     uncheckedLines([access]).flatMap((line) => wrapped(line, view.screen)),
   );
+}
+
+const statements: Record<Check["statement"], string> = {
+  rights: "Granted rights",
+  identity: "Identity",
+  "public access": "Public access",
+};
+
+/** One paragraph for each bucket, with one sentence for each statement. */
+function renderChecks(checks: readonly Check[], screen: Screen | undefined): string[][] {
+  return [...new Set(checks.map(({ bucket }) => bucket))].map((bucket) => {
+    const sentences = Object.entries(statements).flatMap(([statement, label]) => {
+      const own = checks.filter((check) => check.bucket === bucket && check.statement === statement);
+      const methods = own.map(({ method, detail }) => `${method} (${detail})`);
+      return own.length === 0 ? [] : `${label}: ${methods.join("; ")}.`;
+    });
+    return [`Checks of ${bucket}:`, ...sentences].flatMap((line) => wrapped(line, screen));
+  });
 }
 
 function notesOf({ notes, allowed }: AccessStatus): string[] {

@@ -20,12 +20,30 @@ export interface AccessStatus {
   readonly publicAccess: readonly PublicAccess[];
   /** For each of its buckets. Only in the result for a named access. */
   readonly reach?: readonly BucketReach[];
+  /** How the three statements about each bucket were established. */
+  readonly checks: readonly Check[];
   readonly findings: readonly Finding[];
   /** The findings that `--allow` has accepted. They are not in `findings`. */
   readonly allowed: readonly Finding[];
   /** What may need attention, but does not change the exit code. */
   readonly notes: readonly string[];
   readonly unchecked: readonly Unchecked[];
+}
+
+export interface Check {
+  readonly bucket: string;
+  /** The key has the rights that were granted, the bucket is the stack's own, and public access is as declared. */
+  readonly statement: "rights" | "identity" | "public access";
+  readonly method: "tried" | "read from the store" | "not checked";
+  /** Such as `list, read`. */
+  readonly detail: string;
+}
+
+/** The result of one statement for all buckets of an access. */
+export interface Judgement {
+  readonly findings: readonly Finding[];
+  readonly notes: readonly string[];
+  readonly checks: readonly Check[];
 }
 
 export interface KeyStatus {
@@ -83,6 +101,7 @@ export const findingCodes = [
   "dead-key",
   "untracked-key",
   "changed-rights",
+  "denied-rights",
   "extra-key",
   "extra-group",
   "extra-policy",
@@ -91,8 +110,11 @@ export const findingCodes = [
   "missing-secret",
   "changed-secret",
   "missing-bucket",
+  "missing-bucket-record",
+  "other-owner",
   "public-write",
   "public-read",
+  "not-public",
   "old-key",
   "revoked-key-in-use",
   "incomplete",
@@ -100,7 +122,7 @@ export const findingCodes = [
 
 export interface Finding {
   readonly code: (typeof findingCodes)[number];
-  /** For an extra key, group, policy or right, its name in the store. For public access, the bucket's. */
+  /** For an extra key, group, policy or right, its name in the store. For a finding about a bucket, the bucket's. */
   readonly name?: string;
   /** For the column `STATUS`. */
   readonly summary: string;

@@ -7,11 +7,14 @@ import { canonical } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { nameOfUrn, typeOfUrn } from "../review/resources";
 import { hiddenOrValue, isHidden } from "../review/values";
+import { judgeIdentity } from "./bucket-identity";
 import { findingsOf } from "./findings";
+import { judgeRights, withProvenKey } from "./granted-rights";
 import { holdersOf, keysOf } from "./keys";
 import { Observer, type Observation } from "./observer";
 import { reachOf } from "./others";
 import { notesOfPods } from "./outdated-pods";
+import { notesOfUse } from "./notes";
 import { judgePublicAccess } from "./public-access";
 import type { AccessStatus, Unchecked } from "./report";
 import { declaredRights, shownText, storedAccesses, type StoredAccess } from "./stored-access";
@@ -50,7 +53,7 @@ export function statusOf(
       const observed = await slots.run(async () =>
         ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
       );
-      const status = accessStatus(access, observed, now, mask);
+      const status = accessStatus(access, observed && withProvenKey(access, observed), now, mask);
       if (!listsOthers) return status;
       const responses = observed && (await observer?.reachOf(access, observed));
       const explained = responses?.map((one) =>
@@ -93,14 +96,26 @@ function accessStatus(
     keys: keysOf(access, observed),
     publicAccess: (observed?.publicAccess?.found ?? []).map(([, found]) => found),
   };
+  const judged = [judgeIdentity, judgeRights, judgePublicAccess].map((judge) => judge(access, observed));
   return {
     ...status,
-    findings: findingsOf(status, access, observed, now),
+    checks: judged.flatMap(({ checks }) => checks),
+    findings: findingsOf(
+      status,
+      access,
+      observed,
+      judged.flatMap(({ findings }) => findings),
+      now,
+    ),
     allowed: [],
     notes:
       observed === undefined
         ? []
-        : [...judgePublicAccess(access, observed).notes, ...notesOfPods(access, observed)],
+        : [
+            ...judged.flatMap(({ notes }) => notes),
+            ...notesOfUse(access, observed),
+            ...notesOfPods(access, observed),
+          ],
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,
       reason: withoutRequest(mask(one.reason)),

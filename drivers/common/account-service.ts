@@ -2,6 +2,7 @@ import {
   type AccountServiceServer,
   AccountServiceService,
   type AdditionalBucket,
+  type GrantedRights,
   type InspectAccountRequest,
   InspectAccountResponse,
   type ListAccountsResponse,
@@ -52,6 +53,7 @@ export interface Inspection {
   readonly rights: RightsChange | Unchecked;
   readonly extras?: { readonly found: Extra[]; readonly unchecked: Unchecked[] };
   readonly unrecorded?: UnrecordedAccount;
+  readonly granted?: GrantedRights[];
 }
 
 /** An access key ID or a user name, and its secret. */
@@ -71,8 +73,16 @@ export const missingAccount: Inspection = { key: "missing", rights: { extra: [],
 /** Compares the accounts of a driver with what their callers know. The RPCs of the same names describe the methods. */
 export interface AccountChecks {
   list(accountIds: readonly string[]): Promise<ListAccountsResponse>;
-  /** @param searchId - if absent, the result has no `extras`. */
-  inspect(account: KnownAccount, key: AccountKey, searchId?: string): Promise<Inspection>;
+  /**
+   * @param searchId - if absent, the result has no `extras`.
+   * @param triesRights - unless true, the result has no `granted`.
+   */
+  inspect(
+    account: KnownAccount,
+    key: AccountKey,
+    searchId?: string,
+    triesRights?: boolean,
+  ): Promise<Inspection>;
   removeExtraRights(account: KnownAccount): Promise<void>;
   resetKey(account: KnownAccount): Promise<AccountKey>;
   revokeUnrecorded(account: AccountName, key: AccountKey, parameters: Parameters): Promise<void>;
@@ -96,12 +106,13 @@ export function accountService(checks: AccountChecks, calls: Calls): Service {
       rpc: "InspectAccount",
       attempt: ({ accountId }) => `inspect account ${quote(accountId)}`,
       subject,
-      handle: async ({ keyId, secret, searchId, ...account }: InspectAccountRequest) => {
+      handle: async ({ keyId, secret, searchId, triesRights, ...account }: InspectAccountRequest) => {
         checkAccount(account);
         const { key, rights, ...others } = await checks.inspect(
           account,
           { id: keyId, secret },
           searchId || undefined,
+          triesRights,
         );
         return InspectAccountResponse.create({
           ...others,

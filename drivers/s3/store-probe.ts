@@ -32,7 +32,6 @@ export function storeProbe(driver: Driver, config: StoreConfig, env: Environment
       );
       return records.find((record) => record?.owner !== undefined);
     },
-    hasBucket: async (bucketId) => (await driver.holdsBucket(bucketId)) !== undefined,
     explainAbsence: (bucketId) => driver.buckets.explainAbsence(bucketId),
     async hasAccount(bucketId, accountId) {
       const users = usersOf(bucketId, accountId);

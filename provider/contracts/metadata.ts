@@ -143,3 +143,10 @@ export const presenceMetadata = "pulumi-cosi-presence";
 /** `unproven`: the account is missing, but nothing shows that this is its store. */
 export const presences = ["present", "missing", "unproven"] as const;
 export type Presence = (typeof presences)[number];
+
+/** Trailer with the {@link RecordState} of a bucket that is `present`. Absent if the store may keep no records. */
+export const recordMetadata = "pulumi-cosi-record";
+
+/** `other`: the record names none of the caller's owners. `none`: the bucket has no record. */
+export const recordStates = ["own", "other", "none"] as const;
+export type RecordState = (typeof recordStates)[number];

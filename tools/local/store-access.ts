@@ -41,6 +41,8 @@ export interface LocalStore extends Store {
   readonly websiteEndpoint?: string;
   /** Every user can create keys for itself, regardless of its policy. */
   readonly selfServiceKeys?: boolean;
+  /** SeaweedFS only. Runs a command of `weed shell`. */
+  readonly shell?: (line: string) => Promise<string>;
   /** The driver's environment, for a store that the driver does not reach at `endpoint`. */
   readonly driverVariables?: Readonly<Record<string, string>>;
 }

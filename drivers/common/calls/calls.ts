@@ -5,6 +5,7 @@ import {
   nothingChanged,
   otherOwnerMetadata,
   presenceMetadata,
+  recordMetadata,
   retainedMetadata,
   storeMetadata,
   type Succession,
@@ -138,8 +139,9 @@ export class Calls {
     const formerStore = verified?.formerStore;
     if (formerStore !== undefined) trailers.set(formerStoreMetadata, Buffer.from(formerStore));
     const warnings: string[] = [];
-    const presence = store && (await collectWarnings(warnings, () => this.guard?.find(store, owners)));
-    if (presence !== undefined) trailers.set(presenceMetadata, presence);
+    const found = store && (await collectWarnings(warnings, () => this.guard?.find(store, owners)));
+    if (found !== undefined) trailers.set(presenceMetadata, found.presence);
+    if (found?.record !== undefined) trailers.set(recordMetadata, found.record);
     const ownerGuard = new OwnerGuard(owners);
     const response = await collectWarnings(warnings, () =>
       ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId, succession))),

@@ -1,4 +1,9 @@
-import type { ExpectedOwners, ExpectedStore, Presence } from "../../../provider/contracts/metadata";
+import type {
+  ExpectedOwners,
+  ExpectedStore,
+  Presence,
+  RecordState,
+} from "../../../provider/contracts/metadata";
 import { sha256 } from "../../../provider/util/values";
 import { DriverError } from "../driver-error";
 import { warnCaller } from "./call-warnings";
@@ -21,8 +26,8 @@ export interface StoreProbe {
   bucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
   account(bucketId: string, accountId: string): Promise<Ownership | undefined>;
-  /** Unlike a record, which can be absent or outlive its object, this shows whether the data is there. */
-  hasBucket(bucketId: string): Promise<boolean>;
+  /** Shows whether the data is there. Only for a store in which a record can outlive its object. */
+  hasBucket?(bucketId: string): Promise<boolean>;
   /** Says where the running call's bucket is, if the store still has it under another name. */
   explainAbsence?(bucketId: string): Promise<string | undefined>;
   hasAccount(bucketId: string, accountId: string): Promise<boolean>;
@@ -33,6 +38,13 @@ export interface Ownership {
   readonly owner: string | undefined;
   /** The store has no place for a record. */
   readonly cannotBeRecorded?: boolean;
+  /** Absent if a bucket of the driver may have no record in this store. */
+  readonly hasRecord?: boolean;
+}
+
+interface Found {
+  readonly presence: Presence;
+  readonly record?: RecordState;
 }
 
 /** Callers keep this as JSON in their state. */
@@ -130,27 +142,35 @@ export class StoreGuard {
   }
 
   /** Looks for the object that the caller has asked about. Call it after {@link verify}. */
-  async find(expected: ExpectedStore, owners?: ExpectedOwners): Promise<Presence | undefined> {
+  async find(expected: ExpectedStore, owners?: ExpectedOwners): Promise<Found | undefined> {
     const { find, identity, bucketId, accountId } = expected;
     if (find === undefined || bucketId === undefined) return undefined;
     if (find === "bucket") return this.#findBucket(bucketId, owners);
     if (accountId === undefined) return undefined;
-    if (await this.store.hasAccount(bucketId, accountId)) return "present";
+    if (await this.store.hasAccount(bucketId, accountId)) return { presence: "present" };
     // The caller replaces a missing key, so an equal address is not enough.
     const { id, instance } = parseStrings<StoreIdentity>(identity, []);
     const isProven =
       (id !== undefined && id === (await this.#storeId())) ||
       (instance !== undefined && isSameInstance(instance, await this.#storeInstance()) === true) ||
       (await this.#holds({ ...expected, accountId: undefined }, owners, false));
-    return isProven ? "missing" : "unproven";
+    return { presence: isProven ? "missing" : "unproven" };
   }
 
   /** If the caller's bucket has lost its name, another bucket that has the name now must not pass for it. */
-  async #findBucket(bucketId: string, owners: ExpectedOwners | undefined): Promise<Presence> {
-    const explanation = await new OwnerGuard(owners).run(() => this.store.explainAbsence?.(bucketId));
-    if (explanation === undefined) return (await this.store.hasBucket(bucketId)) ? "present" : "missing";
-    warnCaller(`${explanation}.`);
-    return "missing";
+  async #findBucket(bucketId: string, owners: ExpectedOwners | undefined): Promise<Found> {
+    const guard = new OwnerGuard(owners);
+    const explanation = await guard.run(() => this.store.explainAbsence?.(bucketId));
+    if (explanation !== undefined) {
+      warnCaller(`${explanation}.`);
+      return { presence: "missing" };
+    }
+    if (this.store.hasBucket)
+      return { presence: (await this.store.hasBucket(bucketId)) ? "present" : "missing" };
+    const bucket = await this.store.bucket(bucketId);
+    if (bucket?.hasRecord === undefined) return { presence: bucket ? "present" : "missing" };
+    if (!bucket.hasRecord) return { presence: "present", record: "none" };
+    return { presence: "present", record: guard.allows("bucket", bucketId, bucket.owner) ? "own" : "other" };
   }
 
   /** True if the store has the caller's resource. */

@@ -1,3 +1,4 @@
+import type { GrantedRights } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { type KeyedLock, Semaphore } from "../../../provider/util/locks";
 import {
   type AccountChecks,
@@ -14,6 +15,7 @@ import type { AccessKey, Backend, Permission } from "./backend";
 import { findExtras } from "./extras";
 import { authenticates, probeKey } from "./key-probe";
 import type { ListedEntry } from "./listing";
+import { grantedRights, tryRights } from "./right-probes";
 import type { Store } from "./store";
 import { TAG } from "./tags";
 import { accountUserName, isAccountName, isRoleName } from "./user-names";
@@ -69,21 +71,53 @@ export class StoreAccountChecks implements AccountChecks {
     return { accounts: (await Promise.all(accounts)).flat(), incomplete };
   }
 
-  async inspect(account: KnownAccount, key: AccessKey, searchId?: string): Promise<Inspection> {
+  async inspect(
+    account: KnownAccount,
+    key: AccessKey,
+    searchId?: string,
+    triesRights = false,
+  ): Promise<Inspection> {
     const { accountId } = account;
     const permissions = await this.#permissionsOf(account).catch(unlessUnrecorded);
     if (permissions instanceof UnrecordedAccountError)
       return unrecordedAccount({ isProven: await this.#isKeyOf(account, key), removal: permissions.removal });
     if (permissions === undefined) return missingAccount;
-    if (isRoleName(accountId))
-      return { key: "works", rights: { reason: "the rights of a role are not compared", isPermanent: true } };
+    const grantsOf = async (tried?: AccessKey) =>
+      triesRights ? this.#grants(accountId, permissions, tried) : [];
+    if (isRoleName(accountId)) {
+      const rights = { reason: "the rights of a role are not compared", isPermanent: true };
+      return { key: "works", rights, granted: await grantsOf() };
+    }
     const { users, isEventuallyConsistent = false } = this.backend;
     const user = await users.inspect(accountId, permissions, key);
     if (user === undefined) return missingAccount;
-    const state = user.key ?? (await probeKey(this.store, key, permissions[0], isEventuallyConsistent));
-    const inspection = { key: state, rights: user.rights };
+    // A store may deny a disabled key as it denies a missing right.
+    const granted = await grantsOf((user.key ?? "works") === "works" ? key : undefined);
+    const hasListed = granted[0]?.tried?.allowed.includes("list") === true;
+    const state =
+      user.key ??
+      (hasListed ? "works" : await probeKey(this.store, key, permissions[0], isEventuallyConsistent));
+    const inspection = { key: state, rights: user.rights, granted };
     if (searchId === undefined) return inspection;
     return { ...inspection, extras: await findExtras(user.searches ?? [], searchId) };
+  }
+
+  /** @param key - if absent, no right is tried. */
+  async #grants(
+    accountId: string,
+    permissions: readonly Permission[],
+    key?: AccessKey,
+  ): Promise<GrantedRights[]> {
+    const principal = isRoleName(accountId) ? undefined : await this.backend.reach.principalOf?.(accountId);
+    const client = key && this.store.withKey({ accessKeyId: key.id, secretAccessKey: key.secret });
+    return Promise.all(
+      permissions.map(async (permission) => ({
+        rights: grantedRights(permission),
+        prefix: permission.prefix,
+        principal: principal ?? "",
+        tried: client && (await tryRights(client, permission)),
+      })),
+    );
   }
 
   async revokeUnrecorded(account: AccountName, key: AccessKey): Promise<void> {

@@ -142,9 +142,15 @@ export function createDriver(
       },
       async holdsBucket(id) {
         if (!canBeBucket(id)) return undefined;
-        const { buckets, unsupported } = (await connect()).backend;
-        const found = ownership(await buckets.recordOf(id));
-        return found && { ...found, cannotBeRecorded: unsupported.records !== undefined };
+        const { buckets, unsupported, recordsAreOptional = false } = (await connect()).backend;
+        const record = await buckets.recordOf(id);
+        if (record === undefined) return undefined;
+        const hasRecord = TAG.driver in record;
+        return {
+          owner: record[TAG.owner],
+          cannotBeRecorded: unsupported.records !== undefined,
+          ...((hasRecord || !recordsAreOptional) && { hasRecord }),
+        };
       },
       holdsAccount: async (id) => ownership(await accountStore((await connect()).backend, id).recordOf(id)),
       async hasAccount(id, expected) {

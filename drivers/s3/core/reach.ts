@@ -10,6 +10,7 @@ import type { Backend } from "./backend";
 import { whyUnchecked } from "./extras";
 import { canBeBucket } from "./names";
 import { emptiesOnDelete } from "./parameters";
+import { tryAnonymously } from "./right-probes";
 import { getPolicy } from "./settings/accessors";
 import type { Store } from "./store";
 import { type Tags, TAG } from "./tags";
@@ -22,6 +23,20 @@ export interface ReachSources {
   readonly unlisted: readonly string[];
   /** What the searches cannot determine about this store, and assume to be allowed. Each completes "Not listed:". */
   readonly assumptions?: () => Promise<readonly string[]>;
+  /** Whether the denials of a bucket policy apply to keys. Absent if that is unknown. */
+  readonly policyRestrictsKeys?: boolean | undefined;
+  /** A pattern of the ARNs that name a user in a bucket policy. */
+  readonly principalOf?: (user: string) => Promise<string>;
+  /** The S3 API serves only keys, and the driver has none of its own. */
+  readonly servesOnlyKeys?: true;
+  /** Only for a store that reports a bucket's usage and its quota in one request. */
+  readonly usageOf?: (bucket: string) => Promise<Readonly<Record<"bytes" | "objects", Usage>>>;
+}
+
+/** As the store reports them. Anything but a positive number means no limit. */
+interface Usage {
+  readonly used: unknown;
+  readonly limit: unknown;
 }
 
 export interface HolderSearch {
@@ -46,7 +61,7 @@ export interface Holder {
 /** The caller has checked that the bucket exists. For one that does not, the searches report their failures. */
 export async function findReach(
   { buckets, reach, unsupported }: Backend,
-  { s3 }: Store,
+  store: Store,
   bucket: string,
   { withAccounts }: { readonly withAccounts: boolean },
 ): Promise<GetBucketReachResponse> {
@@ -54,9 +69,9 @@ export async function findReach(
   const record = (withAccounts ? await buckets.recordOf(bucket) : undefined) ?? {};
   const anonymousUnchecked: Unchecked[] = [];
   const accountsUnchecked = reach.unlisted.map((reason) => ({ reason, isPermanent: true }));
-  let policy = "";
+  let policy: string | undefined;
   try {
-    if (unsupported.policy === undefined) policy = await getPolicy(s3, bucket);
+    policy = unsupported.policy === undefined ? await getPolicy(store.s3, bucket) : "";
   } catch (error) {
     anonymousUnchecked.push(
       whyUnchecked({ subject: "bucket policies", permission: "s3:GetBucketPolicy" }, error),
@@ -77,7 +92,26 @@ export async function findReach(
   for (const reason of assumed ?? []) accountsUnchecked.push({ reason, isPermanent: true });
   const isDeletable = TAG.owner in record && !["Retain", "Released"].includes(record[TAG.policy] ?? "");
   const isDeletedWithObjects = isDeletable && emptiesOnDelete(record);
-  return { policy, holders, anonymousUnchecked, accountsUnchecked, isDeletedWithObjects };
+  return {
+    policy,
+    holders,
+    anonymousUnchecked,
+    accountsUnchecked,
+    isDeletedWithObjects,
+    policyRestrictsKeys: reach.policyRestrictsKeys,
+    anonymous: reach.servesOnlyKeys ? undefined : await tryAnonymously(store, bucket),
+    reachedLimits: await reachedLimits(reach, bucket),
+  };
+}
+
+/** A full bucket is only worth a note, so an administrator who may not read its usage gets none. */
+async function reachedLimits({ usageOf }: ReachSources, bucket: string): Promise<string[]> {
+  const usage = await usageOf?.(bucket).catch(() => undefined);
+  return Object.entries(usage ?? {}).flatMap(([unit, { used, limit }]) =>
+    typeof limit === "number" && limit > 0 && Number(used) >= limit
+      ? `${limit} ${limit === 1 ? unit.slice(0, -1) : unit}`
+      : [],
+  );
 }
 
 function toWire({ id, record = {}, source, permissions }: Holder): BucketHolder {

@@ -11,6 +11,9 @@ import { type Attempts, ONCE } from "./attempts";
 import { createRequestHandler } from "./request-handler";
 import { traced } from "./store-error";
 
+/** With this value, `withKey` returns a client that signs nothing. */
+export const NO_KEY: StoreCredentials = { accessKeyId: "", secretAccessKey: "" };
+
 /** The clients of the store's two APIs. */
 export interface Store {
   readonly s3: S3Client;
@@ -39,6 +42,7 @@ export function connectStore(config: StoreConfig, log: Log): Store {
     const client = new S3Client({
       ...common,
       ...(credentials && { credentials }),
+      ...(credentials === NO_KEY && { signer: { sign: (request) => Promise.resolve(request) } }),
       ...attempts,
       region: config.region,
       forcePathStyle: config.pathStyle,

@@ -62,6 +62,58 @@ export function permissionsIn(statements: readonly PolicyStatement[], bucket: st
   return [...permissions.values()];
 }
 
+/** The denials of a bucket policy that concern one right of an account. */
+export interface Denials {
+  /** The statements that deny it on all of the account's objects, without a condition. */
+  readonly certain: PolicyStatement[];
+  /** Like `certain`, if the store applies them to the account. One denied request shows that it does. */
+  readonly possible: PolicyStatement[];
+  /** Other statements deny only some requests, by a condition or by the object's name. */
+  readonly isPartial: boolean;
+}
+
+/** @param account `principal` is a pattern of the account's ARNs, and `prefix` is empty for the whole bucket. */
+export function denialsIn(
+  policy: unknown,
+  bucket: string,
+  right: BucketRight,
+  { principal, prefix }: { readonly principal: string; readonly prefix: string },
+): Denials {
+  // Without the first action of a right, the others are of little use.
+  const [action = ""] = actionsOfRight[right];
+  const isOnObjects = action.includes("Object");
+  const isAccount = (name: string) => name === "*" || (principal !== "" && matches(principal, name));
+  const userOf = (name: string) => /:user\/(?:.*\/)?\*?([^/*?$]+)$/.exec(name)?.[1];
+  const isOtherUser = (name: string) =>
+    !/[*?]/.test(name) && ![undefined, userOf(principal)].includes(userOf(name));
+  const widestScopes = (statement: PolicyStatement) =>
+    scopesIn({ ...statement, Effect: "Allow" }, bucket, isOnObjects);
+  const concerning = statementsOf(policy).filter((statement) => {
+    if (statement["Effect"] !== "Deny" || !hasAction(statement, `s3:${action}`)) return false;
+    const names = principalsOf(statement);
+    if (names.length > 0 && names.every(isOtherUser)) return false;
+    return statement["NotResource"] !== undefined || widestScopes(statement).length > 0;
+  });
+  // A pattern that ends with `*` and matches the prefix matches every name below it.
+  const coversAll = ({ objects, isConditional }: Scope) =>
+    !isConditional && objects.endsWith("*") && matches(objects, prefix);
+  const total = concerning.filter(
+    (statement) => statement["NotResource"] === undefined && widestScopes(statement).some(coversAll),
+  );
+  const certain = total.filter(
+    (statement) =>
+      (statement["NotPrincipal"] ?? statement["NotAction"]) === undefined &&
+      principalsOf(statement).some(isAccount) &&
+      scopesIn(statement, bucket, isOnObjects).some(coversAll),
+  );
+  const possible = total.filter((statement) => !certain.includes(statement));
+  return { certain, possible, isPartial: total.length < concerning.length };
+}
+
+export function principalsOf({ Principal }: PolicyStatement): string[] {
+  return isRecord(Principal) ? Object.values(Principal).flatMap(textsIn) : textsIn(Principal);
+}
+
 type Scope = Omit<BucketPermission, "rights">;
 
 function hasAction({ Action, NotAction }: PolicyStatement, action: string): boolean {

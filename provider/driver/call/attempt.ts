@@ -12,6 +12,8 @@ import {
   ownerMetadata,
   presenceMetadata,
   presences,
+  recordMetadata,
+  recordStates,
   requestMetadata,
   storeMetadata,
   successionMetadata,
@@ -80,6 +82,8 @@ async function sendOnce<Request, Reply>(
       if (settings.store !== undefined && former !== undefined) settings.store.formerStore = former;
       const presence = presences.find((value) => value === trailers.get(presenceMetadata)[0]);
       if (settings.store !== undefined && presence !== undefined) settings.store.presence = presence;
+      const record = recordStates.find((value) => value === trailers.get(recordMetadata)[0]);
+      if (settings.store !== undefined && record !== undefined) settings.store.record = record;
       settings.onTrailers?.(trailers);
     });
     if (settings.store !== undefined && reported !== undefined) settings.store.reported = reported;

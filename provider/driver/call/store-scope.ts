@@ -1,5 +1,11 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import type { ExpectedOwners, ExpectedStore, Presence, Succession } from "../../contracts/metadata";
+import type {
+  ExpectedOwners,
+  ExpectedStore,
+  Presence,
+  RecordState,
+  Succession,
+} from "../../contracts/metadata";
 
 /** Overrides the store check. It is a variable because `destroy` runs no program. */
 export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";
@@ -28,6 +34,8 @@ export interface StoreScope {
   returnedFrom?: string;
   /** Whether the resource exists, if this operation has asked. `unknown` if a refresh could not. */
   presence?: Presence | "unknown";
+  /** The ownership record of a bucket that is present, if the driver has compared it. */
+  record?: RecordState;
   /** The resource is being deleted, and the user has confirmed that its unreachable store no longer exists. */
   isGone?: boolean;
   /** A delete or revoke changed nothing, because the store is gone, or its record names another owner or `Retain`. */

@@ -2,7 +2,11 @@
 // the store or prints a warning.
 import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
-import type { Extra, UnrecordedAccount } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type {
+  Extra,
+  GrantedRights,
+  UnrecordedAccount,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { extensionClient } from "../../contracts/extension/client";
 import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
@@ -44,6 +48,8 @@ export interface AccountObservation {
   readonly extras?: { readonly found: readonly Extra[]; readonly unchecked: readonly Unknown[] };
   /** Present if the account has lost its ownership record. */
   readonly unrecorded?: UnrecordedAccount;
+  /** For each bucket of the access. Empty unless the driver was asked to try the rights. */
+  readonly granted?: readonly GrantedRights[];
 }
 
 export interface AccessObservation extends AccountObservation {
@@ -82,6 +88,7 @@ export async function observeAccess(
   ctx: RunContext,
   access: AccessOutputs,
   entries?: readonly unknown[],
+  { triesRights = false } = {},
 ): Promise<AccessObservation> {
   const unknown = (why: Unknown) => ({ key: why, rights: why, untracked: why });
   const obstacle = whyNotCompared(access);
@@ -96,7 +103,7 @@ export async function observeAccess(
   return storeScope.run(scope, async () => {
     const untracked = await findUntracked(ctx, access, entries);
     if (scope.presence === "present")
-      return { ...(await inspectAccount(ctx, access, searchIdOf(ctx))), untracked };
+      return { ...(await inspectAccount(ctx, access, searchIdOf(ctx), { triesRights })), untracked };
     // The store lacks the account. That counts as `missing` only if this is known to be the right store, and not
     // another one at the same address. Either the driver has confirmed that, or the store has another account of this
     // access.
@@ -132,9 +139,17 @@ export async function inspectAccount(
   ctx: RunContext,
   access: AccessOutputs,
   searchId = "",
+  { triesRights = false } = {},
 ): Promise<AccountObservation> {
   const { bucketId, accountId, granted, additionalBuckets = [] } = access;
-  const request = { bucketId, accountId: accountId ?? "", additionalBuckets, searchId, ...keyIn(granted) };
+  const request = {
+    bucketId,
+    accountId: accountId ?? "",
+    additionalBuckets,
+    searchId,
+    triesRights,
+    ...keyIn(granted),
+  };
   const reply =
     whyNotCompared(access) ?? (await accountClient(ctx, access).inspectAccount(request).catch(toUnknown));
   if (isUnchecked(reply)) return { key: reply, rights: reply };
@@ -143,6 +158,7 @@ export async function inspectAccount(
   const extras = reply.extras ?? (isSearched ? { found: [], unchecked: [olderDriver] } : undefined);
   return {
     ...(extras && { extras }),
+    ...(!unconfirmed && { granted: reply.granted }),
     ...(reply.unrecorded && { unrecorded: reply.unrecorded }),
     key:
       keyStates.find((state) => state === reply.key) ??

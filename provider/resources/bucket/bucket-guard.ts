@@ -18,6 +18,7 @@ import {
 } from "../store/operation-guard";
 import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
+import { warnOfLostRecord } from "./lost-record";
 import { recordPolicy } from "./recorded-policy";
 import { isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
@@ -52,9 +53,10 @@ export async function updateInStore(
   return outs === undefined ? {} : { outs: { ...outs, ...mark } };
 }
 
-/** Call in the guard's scope. */
+/** Warns of a bucket that is missing, or that lacks its ownership record. Call in the guard's scope. */
 export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undefined): Promise<void> {
   if (olds !== undefined && isMissing()) warnOfMissingBucket(ctx, olds, await findUrn(ctx, olds));
+  else if (olds !== undefined) warnOfLostRecord(ctx, olds);
 }
 
 /** Publishes the record of a bucket for the grants of its accesses. */

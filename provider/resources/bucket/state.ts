@@ -109,6 +109,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   bucketMissing?: boolean;
   /** The store that the driver reported. */
   __store?: string;
+  /** It was copied to that store without its ownership record. */
+  __isCopy?: boolean;
   /** The store has not recorded the change to `Retain`, so the next update sends it again. */
   __policyUnrecorded?: boolean;
   /** Present while `settings` is not fully applied: the fields that this resource may have written. */

@@ -44,6 +44,8 @@ interface RecordOutputs {
   readonly __store?: string;
   /** The stores in which moves have left an account of the same name, with a secret that the state no longer has. */
   readonly __formerStores?: readonly string[];
+  /** The bucket has moved to an accepted store, where its copy had no ownership record. */
+  readonly __isCopy?: boolean;
   /** Owners from before the stack id changed, for example by `pulumi state move`. The store keeps the first one. */
   readonly __formerOwners?: readonly string[];
   /** The former owners have been tracked since the create. Only for owners that are derived from a stack id. */
@@ -244,6 +246,7 @@ function recordOutputs(
   const identity = reported ?? olds?.__store;
   const left = hasMoved && olds?.accountId !== undefined ? (olds.__store ?? []) : [];
   const stores = [olds?.__formerStores ?? [], left].flat().filter((one) => !isSameLocation(one, identity));
+  const isCopy = hasMoved ? olds?.accountId === undefined : olds?.__isCopy === true;
   const current = news ?? olds;
   const former = olds && current && ownersOf(olds).filter((owner) => owner !== currentOwner(current));
   const isTracked =
@@ -254,6 +257,7 @@ function recordOutputs(
     ...(identity === undefined ? {} : { __store: secretOutput(identity) }),
     ...(stores.length === 0 ? {} : { __formerStores: secretOutput(stores) }),
     ...(former === undefined || former.length === 0 ? {} : { __formerOwners: former }),
+    ...(isCopy ? { __isCopy: true } : {}),
     ...(isTracked ? { __ownersTracked: true } : {}),
   };
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { describePermissions, holdersIn } from "../../../cli/status/bucket-holders";
 import { GetBucketReachResponse } from "../../../gen/extension.v1/pulumicosi/extension/v1/reach";
-import { permissionsIn } from "../../../provider/contracts/extension/policy-rights";
+import { denialsIn, permissionsIn } from "../../../provider/contracts/extension/policy-rights";
 
 const arn = (path: string) => `arn:aws:s3:::${path}`;
 const allow = (Action: unknown, path: string, more = {}) => ({
@@ -77,4 +77,33 @@ describe("the rights that a policy gives on the bucket photos", () => {
       ],
     );
   });
+});
+
+describe("the denials of reading for an account with the prefix in/", () => {
+  const user = (name: string) => ({ Principal: { AWS: `arn:aws:iam::123456789012:${name}` } });
+  const everyone = { Principal: "*" };
+  for (const [title, statement, expected] of [
+    ["everyone", deny("s3:Get*", "photos/*", everyone), "certain"],
+    ["the account's prefix", deny("s3:GetObject", "photos/in/*", everyone), "certain"],
+    ["the account under a path", deny("s3:*", "*", user("user/cosi/app")), "certain"],
+    ["another user", deny("s3:*", "*", user("user/ci")), "none"],
+    ["another bucket", deny("s3:*", "logs/*", everyone), "none"],
+    ["only earlier versions", deny("s3:GetObjectVersion", "photos/*", everyone), "none"],
+    ["the root user", deny("s3:*", "*", user("root")), "possible"],
+    ["NotPrincipal", deny("s3:*", "*", { NotPrincipal: user("user/ci").Principal }), "possible"],
+    ["a condition", deny("s3:*", "*", { ...everyone, Condition }), "partial"],
+    ["some of its objects", deny("s3:*", "photos/in/a*", everyone), "partial"],
+    ["a suffix", deny("s3:*", "photos/*.exe", everyone), "partial"],
+  ] as const) {
+    it(`are ${expected} for ${title}`, () => {
+      const account = { principal: "arn:*:user/*app", prefix: "in/" };
+      const { certain, possible, isPartial } = denialsIn({ Statement: statement }, "photos", "read", account);
+      const kinds = [
+        certain.length > 0 && "certain",
+        possible.length > 0 && "possible",
+        isPartial && "partial",
+      ];
+      assert.equal(kinds.filter(Boolean).join() || "none", expected);
+    });
+  }
 });

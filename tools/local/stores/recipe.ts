@@ -21,6 +21,7 @@ export interface StoreRecipe extends Pick<LocalStore, "product" | "backend"> {
   start(
     site: StoreSite,
   ): Promise<
-    Pick<LocalStore, "version" | "admin" | "selfServiceKeys" | "websiteEndpoint"> & Partial<StoreAccess>
+    Pick<LocalStore, "version" | "admin" | "selfServiceKeys" | "shell" | "websiteEndpoint"> &
+      Partial<StoreAccess>
   >;
 }

@@ -1,6 +1,7 @@
-import { spawnSync } from "node:child_process";
+import { execFile, spawnSync } from "node:child_process";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
+import { promisify } from "node:util";
 
 import { provideTool } from "../../toolchain/toolchain";
 import { canWriteObjects } from "../store-probe";
@@ -81,7 +82,16 @@ function recipe(
         ready: () => canWriteObjects(access),
         readyTimeoutMs: 120_000,
       });
-      return { version, selfServiceKeys };
+      const portOf = (flag: string) => ports[portFlags.indexOf(flag)] ?? 0;
+      const address = (server: string) =>
+        `-${server}=127.0.0.1:${portOf(`${server}.port`)}.${portOf(`${server}.port.grpc`)}`;
+      const shell = async (line: string) => {
+        const options = { cwd: folder, env: { HOME: folder, TMPDIR: folder }, timeout: 100_000 };
+        const running = promisify(execFile)(command, ["shell", address("master"), address("filer")], options);
+        running.child.stdin?.end(`${line}\n`);
+        return (await running).stdout;
+      };
+      return { version, selfServiceKeys, shell };
     },
   };
 }

@@ -9,6 +9,7 @@ export interface BucketInfo {
   readonly owner: string;
   readonly tags: Tags;
   readonly quota: unknown;
+  readonly usage: unknown;
 }
 
 /**
@@ -58,6 +59,7 @@ export class CephApi {
       owner: stringMember(info, "owner"),
       tags: Object.fromEntries(tags),
       quota: member(info, "bucket_quota"),
+      usage: member(member(info, "usage"), "rgw.main"),
     };
   }
 }

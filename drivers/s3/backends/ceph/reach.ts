@@ -3,6 +3,7 @@ import type { Listing } from "../../core/listing";
 import type { Holder, ReachSources } from "../../core/reach";
 import type { Store } from "../../core/store";
 import { unlessGone } from "../../core/store-error";
+import { plainUserName } from "../../core/user-names";
 import { member, stringMember } from "../admin-api";
 import { UNLISTED_ROLES, aclGrants, holderWith, listedHolders } from "../holder-searches";
 import { decodeRecord } from "../record-text";
@@ -37,5 +38,18 @@ export function cephReach({ s3 }: Store, api: CephApi, users: CephUsers, listing
       UNLISTED_ROLES,
       "the ACLs of objects",
     ],
+    policyRestrictsKeys: true,
+    principalOf: async (user) =>
+      `arn:aws:iam::${(await api.userPrefix()).slice(0, -1)}:user/${plainUserName(user)}`,
+    async usageOf(bucket) {
+      const { quota, usage } = await api.bucket(bucket);
+      const limit = (name: string) => member(quota, "enabled") === true && member(quota, name);
+      // By default, Ceph rounds the size of each object up to 4 KiB.
+      const size = member(quota, "check_on_raw") === true ? "size" : "size_actual";
+      return {
+        bytes: { used: member(usage, size), limit: limit("max_size") },
+        objects: { used: member(usage, "num_objects"), limit: limit("max_objects") },
+      };
+    },
   };
 }

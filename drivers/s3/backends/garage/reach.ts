@@ -14,8 +14,10 @@ const RIGHTS: Readonly<Record<string, readonly BucketRight[]>> = {
 
 /** One response has a bucket's keys, and its website, which is Garage's only anonymous access. */
 export function garageReach(api: AdminApi): ReachSources {
-  async function* find(globalAlias: string): AsyncIterable<Holder> {
-    const info = await api.call({ method: "GET", path: "/v2/GetBucketInfo", query: { globalAlias } });
+  const infoOf = (globalAlias: string) =>
+    api.call({ method: "GET", path: "/v2/GetBucketInfo", query: { globalAlias } });
+  async function* find(bucket: string): AsyncIterable<Holder> {
+    const info = await infoOf(bucket);
     if (member(info, "websiteAccess") === true)
       yield { source: "its website", permissions: onWholeBucket(["read"]) };
     for (const key of list(member(info, "keys"))) {
@@ -38,5 +40,15 @@ export function garageReach(api: AdminApi): ReachSources {
   return {
     searches: [{ subject: "the keys of a bucket", permission: "GetBucketInfo", findsAnonymous: true, find }],
     unlisted: ["the holders of admin tokens"],
+    policyRestrictsKeys: false,
+    servesOnlyKeys: true,
+    async usageOf(bucket) {
+      const info = await infoOf(bucket);
+      const quotas = member(info, "quotas");
+      return {
+        bytes: { used: member(info, "bytes"), limit: member(quotas, "maxSize") },
+        objects: { used: member(info, "objects"), limit: member(quotas, "maxObjects") },
+      };
+    },
   };
 }

@@ -1,4 +1,5 @@
 import * as sdk from "@aws-sdk/client-iam";
+import { statementsOf, textsIn } from "../../../../provider/contracts/extension/policy-rights";
 import type { Listing } from "../../core/listing";
 import type { Holder, HolderSearch, ReachSources } from "../../core/reach";
 import type { Store } from "../../core/store";
@@ -10,6 +11,8 @@ import type { IamUsers } from "./users";
 
 /** SeaweedFS gives requests without credentials the rights of this user. */
 const ANONYMOUS = "anonymous";
+
+const UNLISTED_POLICY = "inline";
 
 const PERMISSION =
   "iam:ListUsers, and the iam:List* and iam:Get* actions for the policies of all users and groups";
@@ -26,7 +29,11 @@ export function iamReach(
   async function holderOf(user: string, bucket: string, shared: SharedPolicies): Promise<Holder> {
     const inline = (await users.policyNames(user).catch(withoutListing)) ?? [];
     const policies: NamedPolicy[] = [];
-    for (const name of inline) policies.push([name, await users.policyOf(user, name)]);
+    for (const name of inline) {
+      const document = await users.policyOf(user, name);
+      const isInvented = !isAmazon && [`${user}_policy`, UNLISTED_POLICY].includes(name);
+      policies.push([name, isInvented ? await asEnforced(document, writersDelete) : document]);
+    }
     const holder = holderWith(user, undefined, new Map([...policies, ...(await shared.of(user))]), bucket);
     for (const { rights } of holder.permissions) {
       // SeaweedFS 4.18 lets every key that can write delete, and does not show that in the policy that it returns.
@@ -68,12 +75,35 @@ export function iamReach(
       UNLISTED_ROLES,
       "the ACLs of objects",
     ],
+    policyRestrictsKeys: true,
+    // Amazon S3 rejects a policy whose principal does not exist. SeaweedFS has one account.
+    principalOf: (user) =>
+      Promise.resolve(isAmazon ? `arn:*:user/*${user}` : `arn:aws:iam::000000000000:user/${user}`),
   };
+}
+
+/**
+ * SeaweedFS returns a user's actions, such as `Read:photos`, as a policy that it invents. There, a bucket includes its
+ * objects, and `Put*` stands for writing and deleting them. Only up to 4.18 does it also set the bucket's policy.
+ */
+async function asEnforced(document: string | undefined, isOld: () => Promise<boolean>): Promise<string> {
+  const writing = ["s3:PutObject", "s3:DeleteObject"];
+  if (document?.includes('"s3:Put*"') === true && (await isOld())) writing.push("s3:PutBucketPolicy");
+  const Statement = statementsOf(document).map((statement) => {
+    const { Effect, Action, Resource } = statement;
+    if (Effect !== "Allow" || Action === undefined || Resource === undefined) return statement;
+    return {
+      ...statement,
+      Action: textsIn(Action).flatMap((action) => (action === "s3:Put*" ? writing : action)),
+      Resource: textsIn(Resource).flatMap((arn) => (arn.includes("/") ? arn : [arn, `${arn}/*`])),
+    };
+  });
+  return JSON.stringify({ Statement });
 }
 
 /** SeaweedFS 4.18 cannot list a user's policies, and returns all its rights under any name. */
 function withoutListing(error: unknown): string[] {
-  if (isUnsupported(error)) return ["inline"];
+  if (isUnsupported(error)) return [UNLISTED_POLICY];
   throw error;
 }
 

@@ -48,7 +48,7 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     users,
     roles: new MinioRoles(context, api),
     listing: minioListing(store, api),
-    reach: minioReach(store, api),
+    reach: minioReach(store, api, server),
     product: server,
     unsupported: {
       owner: `bucket owners are not supported on ${server}`,

@@ -6,9 +6,10 @@ import { holderWith } from "../holder-searches";
 import { FOREIGN, decodeRecord } from "../record-text";
 import type { MinioApi } from "./api";
 import { decryptBody } from "./encryption";
+import type { MinioServer } from "./policy";
 
 /** MinIO has no ACLs. Two lists have all users and policies, and only a group needs a request of its own. */
-export function minioReach({ s3 }: Store, api: MinioApi): ReachSources {
+export function minioReach({ s3 }: Store, api: MinioApi, server: MinioServer): ReachSources {
   async function* find(bucket: string): AsyncIterable<Holder> {
     const { secretAccessKey } = await s3.config.credentials();
     const policies = new Map(members(await api.call("GET", "list-canned-policies")));
@@ -46,6 +47,7 @@ export function minioReach({ s3 }: Store, api: MinioApi): ReachSources {
       "service accounts and sessions of the users above",
       "OpenID and LDAP identities",
     ],
+    policyRestrictsKeys: server === "RustFS" ? undefined : false,
   };
 }
 

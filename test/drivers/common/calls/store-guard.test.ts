@@ -87,7 +87,7 @@ describe("StoreGuard", () => {
         bucketId: "photos",
         accountId: "app",
       };
-      assert.equal(await guard.find({ ...expected, find: "account" }), presence);
+      assert.deepEqual(await guard.find({ ...expected, find: "account" }), { presence });
     }
   });
 

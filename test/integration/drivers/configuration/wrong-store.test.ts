@@ -15,11 +15,13 @@ import { startStatementProxy } from "../../../drivers/postgres/support/statement
 import { startFakeStore, storeError } from "../../../drivers/s3/support/fake-store";
 import { startFaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { AccessStack } from "../../../support/access-stack";
+import { runStatus } from "../../../support/cli/status";
 import { withEnvironment } from "../../../support/environment";
 import { assertCode, errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { disable } from "../../../support/stores/account-changes";
+import { exported } from "../../../support/stores/garage-stack";
 import { assertDenied, assertWorks, keyOf } from "../../../support/stores/probes";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 import {
@@ -328,6 +330,36 @@ describe("the store of a resource", function () {
           await copy("untagged", false);
           assertCode(await accepting(move), "WrongStore", home.endpoint);
           assert.equal((await s3Client(other).getBucketVersioning({ Bucket: "untagged" })).Status, "Enabled");
+        }));
+
+      it("gives an accepted copy without a record a note in status, and no warning in a refresh", () =>
+        run({}, async () => {
+          const inputs = (store: LocalStore) => bucketInputs("noted", typed(store));
+          let ours = await create(inputs(home));
+          let { outputs: key } = await access.create(accessInputs("noted", typed(home)));
+          await copy("noted", false);
+          await accepting(async () => (ours = await bucket.update(ours, inputs(other))));
+          await accepting(async () => (key = await access.update(key, accessInputs("noted", typed(other)))));
+          assert.deepEqual(await printed(async () => (ours = (await bucket.read(ours)).outputs)), []);
+
+          // A rotation forgets the access's former stores, and 0.7.0 did not mark the bucket.
+          const [rotated, unmarked] = [
+            { ...key, __formerStores: undefined },
+            { ...ours, __isCopy: undefined },
+          ];
+          const verdicts: string[] = [];
+          for (const [ofBucket, ofAccess] of [
+            [ours, rotated],
+            [unmarked, key],
+            [unmarked, rotated],
+          ] as const) {
+            const result = await runStatus([
+              exported("Bucket", ofBucket),
+              exported("BucketAccess", ofAccess),
+            ]);
+            verdicts.push(`${result.code} ${/is a copy|is missing/.exec(result.out)?.[0] ?? result.out}`);
+          }
+          assert.deepEqual(verdicts, ["0 is a copy", "0 is a copy", "1 is missing"]);
         }));
 
       it("reports the key that a revoke in the accepted store leaves valid", async () => {

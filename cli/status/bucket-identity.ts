@@ -1,0 +1,40 @@
+// Decides whether each bucket of an access is the one that the stack created.
+import { describeLostRecord } from "../../provider/resources/bucket/lost-record";
+import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
+import { command } from "../../provider/util/quote";
+import type { Observation } from "./observer";
+import type { Check, Finding, Judgement } from "./report";
+import { bucketsOf, typed, type StoredAccess } from "./stored-access";
+
+const lost = {
+  none: { code: "missing-bucket-record", summary: "bucket record missing" },
+  other: { code: "other-owner", summary: "bucket has other owner" },
+} as const;
+
+export function judgeIdentity(access: StoredAccess, observed: Observation | undefined): Judgement {
+  const buckets = bucketsOf(access).map(({ shown }, index) => ({
+    shown,
+    own: access.declarations[index]?.map(typed<BucketOutputs>).find(isOwned),
+    record: observed?.records?.[index],
+  }));
+  return {
+    findings: buckets.flatMap(({ shown, own, record }): Finding[] => {
+      if (own === undefined || (record !== "none" && record !== "other")) return [];
+      const allow = command`--allow ${`${lost[record].code}:${shown}`}`;
+      const message = `${describeLostRecord(record, own, shown)} To accept the bucket as it is, pass ${allow}.`;
+      return [{ ...lost[record], name: shown, message }];
+    }),
+    notes: buckets.flatMap(({ shown, record }) =>
+      record === "copy"
+        ? `Bucket ${shown} is a copy in an accepted store and has no ownership record, so the driver will never delete it.`
+        : [],
+    ),
+    checks: buckets.map(({ shown: bucket, own, record }): Check => {
+      const check = { bucket, statement: "identity" } as const;
+      if (record !== undefined && record !== "copy")
+        return { ...check, method: "read from the store", detail: "ownership record" };
+      const detail = own === undefined ? "this stack has not created it" : "no ownership record was compared";
+      return { ...check, method: "not checked", detail };
+    }),
+  };
+}
