@@ -27,6 +27,14 @@ export function signOnlyRequiredHeaders(client: { readonly middlewareStack: obje
       return next(args);
     };
   }
-  stack.addRelativeTo(withhold, { relation: "before", toMiddleware: "httpSigningMiddleware" });
-  stack.addRelativeTo(restore, { relation: "after", toMiddleware: "httpSigningMiddleware" });
+  stack.addRelativeTo(withhold, {
+    name: "withholdHeaders",
+    relation: "before",
+    toMiddleware: "httpSigningMiddleware",
+  });
+  stack.addRelativeTo(restore, {
+    name: "restoreHeaders",
+    relation: "after",
+    toMiddleware: "httpSigningMiddleware",
+  });
 }

@@ -177,6 +177,8 @@ function redirected(clients: store.Store, proxy: StoreProxy): store.Store {
 
 const unusedMiddleware = [
   "httpSigningMiddleware",
+  "withholdHeaders",
+  "restoreHeaders",
   "httpAuthSchemeMiddleware",
   "getUserAgentMiddleware",
   "loggerMiddleware",
