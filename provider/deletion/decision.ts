@@ -7,6 +7,18 @@ export type DeletionPolicy = "Retain" | "Delete";
 /** A policy as far as the caller can read it. */
 export type ObservedPolicy = DeletionPolicy | "unknown";
 
+/**
+ * How the store that responds compares with the store in the state. All but `noRecord` have the resource's ownership record.
+ *
+ * - `same`: nothing has changed.
+ * - `sameAddress`: only the ID or the administrator differs, as after `pg_upgrade`.
+ * - `otherAddress`: the ID is equal or unknown. It is either the same store, or a clone that has kept the ID.
+ * - `copy`: the address and the ID differ.
+ * - `leftoverRecord`: the address differs, and the store has the record but not the data.
+ * - `noRecord`: the user has accepted a store that lacks the record.
+ */
+export type StoreMatch = "same" | "sameAddress" | "otherAddress" | "copy" | "leftoverRecord" | "noRecord";
+
 /** What is known about a bucket or deployment whose resource is deleted or replaced. */
 export interface DeletionFacts {
   /** The policy in the state. */
@@ -23,14 +35,18 @@ export interface DeletionFacts {
   readonly protectedReplacement?: boolean | undefined;
   /** A controller applies the live policy once the claim is deleted, so the state and the program cannot retain. */
   readonly byController?: boolean | undefined;
+  /** Absent until the store has been asked, and if the driver reports no store. */
+  readonly store?: StoreMatch | undefined;
+  /** The deletion may be part of a replacement that creates the new bucket afterwards. */
+  readonly deletesFirst?: boolean | undefined;
 }
 
 export type DeletionDecision =
   | {
       readonly action: "retain";
-      readonly reason: "adopted" | "inUse" | "state" | "program" | "live" | "unknown";
+      readonly reason: "adopted" | "inUse" | "state" | "program" | "live" | "unknown" | "noRecord" | "copy";
     }
-  | { readonly action: "reject"; readonly reason: "protectData" | "liveDeletes" | "mayBeInUse" }
+  | { readonly action: "reject"; readonly reason: "protectData" | "liveDeletes" | "mayBeInUse" | "moving" }
   | { readonly action: "delete"; readonly reason: "policy" | "unknown" };
 
 /** Decides what happens to the data. The first rule that applies wins. */
@@ -52,6 +68,16 @@ export function decideDeletion(facts: DeletionFacts): DeletionDecision {
   if (live.includes("Retain")) return { action: "retain", reason: "live" };
   if (facts.inUse === "unknown") return { action: "reject", reason: "mayBeInUse" };
   if ([state, program, ...live].includes("unknown")) return { action: "retain", reason: "unknown" };
+  return decideByStore(facts);
+}
+
+/** The last rules, for a bucket that every policy deletes. */
+function decideByStore({ store, deletesFirst = false }: DeletionFacts): DeletionDecision {
+  if (store === "noRecord") return { action: "retain", reason: "noRecord" };
+  // The replacement would delete the copy. Its revert would be another replacement, and delete the original.
+  if (deletesFirst && (store === "otherAddress" || store === "copy"))
+    return { action: "reject", reason: "moving" };
+  if (store === "copy") return { action: "retain", reason: "copy" };
   return { action: "delete", reason: "policy" };
 }
 

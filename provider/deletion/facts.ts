@@ -1,4 +1,4 @@
-// The only place that gathers the facts for `decideDeletion` from the state, the program and the cluster.
+// The only place that gathers the facts for `decideDeletion` from the state, the program, the cluster and the store.
 import { storedFacts, type DeletionFacts, type StoredProperties } from "./decision";
 import type { RunContext } from "../run/context";
 import type { BucketIdentity, ClaimIdentity } from "../run/resource-records";
@@ -19,16 +19,16 @@ export interface DeletionSubject {
 }
 
 /** What only the caller can find out, because it needs a request or the engine's call. */
-export interface Observations extends Pick<DeletionFacts, "live" | "inUse"> {
+export interface Observations extends Pick<DeletionFacts, "live" | "inUse" | "store" | "deletesFirst"> {
   /** The resource is replaced, and the program has not waived `protectData` in a way that counts for it. */
   readonly isReplaced?: boolean;
 }
 
-/** Gathers the facts about one deletion. The store's own record is checked later, by the driver's guard. */
+/** Gathers the facts about one deletion. The policy in the store's own record is checked later, by the driver's guard. */
 export function gatherFacts(
   { records }: Pick<RunContext, "records">,
   { stored, bucket, claim, byController = false }: DeletionSubject,
-  { live, inUse, isReplaced = false }: Observations = {},
+  { isReplaced = false, ...observed }: Observations = {},
 ): DeletionFacts {
   const mayExist = stored.nothingMade !== true;
   const declared =
@@ -36,8 +36,7 @@ export function gatherFacts(
   return {
     ...storedFacts(stored),
     program: mayExist ? declared : undefined,
-    live,
-    inUse,
+    ...observed,
     protectedReplacement: isReplaced && mayExist && stored.protectData !== false,
     byController,
   };

@@ -19,7 +19,7 @@ import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
 import { identifyAccess } from "../../run/resource-id";
 import { withBucketMirror } from "../bucket-mirror";
-import type { Secrets } from "../bucket/calls";
+import type { Secrets } from "../bucket/target";
 import { appAdvice } from "../bucket/target";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";

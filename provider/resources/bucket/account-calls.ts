@@ -13,7 +13,7 @@ import {
   type CheckedInputs,
   type KnownBucket,
 } from "./state";
-import { targetOf, type Retrying } from "./target";
+import { targetOf, type CallOptions, type Retrying } from "./target";
 import { qualifiedName } from "../../util/type-token";
 import type { RunContext } from "../../run/context";
 import { CosiError, errorDetail } from "../../util/errors";
@@ -24,15 +24,13 @@ type GrantedBucket = KnownBucket & { issued: IssuedCredential | null };
 /**
  * Grants an account for an existing bucket.
  *
- * @param earlierAttempt An earlier call may have succeeded.
  * @throws FailedResourceError if an account may exist. Any other error means that none was created.
  */
 export async function grantForBucket(
   ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
-  earlierAttempt: boolean,
-  retrying?: Retrying,
+  { earlierAttempt = false, retrying }: CallOptions,
 ): Promise<GrantedBucket> {
   if (earlierAttempt) warnOfEarlierAccount(ctx, inputs);
   let reply: GrantedAccess;
@@ -113,14 +111,13 @@ function issuedOf({ issued }: GrantedAccess): IssuedCredential | null {
   return issued?.[0] ?? null;
 }
 
-/** Revokes the account of a retained bucket. @param earlierAttempt An earlier revoke may have succeeded. */
+/** Revokes the account of a retained bucket. */
 export async function revokeBucketAccount(
   ctx: RunContext,
   outputs: BucketOutputs,
   bucketId: string,
   issued: IssuedCredential,
-  earlierAttempt: boolean,
-  retrying?: Retrying,
+  { earlierAttempt = false, retrying }: CallOptions,
 ): Promise<void> {
   const { driver, parameters: context = {} } = outputs;
   const account = ownedAccountOf(outputs, bucketId, { issued });

@@ -1,7 +1,6 @@
 import { storeScope } from "../../driver/call/store-scope";
 import { dropsOnDelete } from "../../contracts/extension/database-settings";
 import { emptiesOnDelete } from "../../contracts/extension/declared";
-import { isSameLocation } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import { withProperties } from "../../pulumi/failed";
@@ -16,6 +15,7 @@ import {
   OperationGuard,
   type Expectation,
 } from "../store/operation-guard";
+import { matchStore } from "../store/store-match";
 import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
 import { warnOfLostRecord } from "./lost-record";
@@ -119,10 +119,10 @@ function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boo
 /** In another store, a bucket is treated like a restored one: it must exist, and all its settings are written. */
 function afterMove(olds: BucketOutputs, news: BucketInputs): BucketOutputs {
   if (followsDriver(olds, news)) return { ...olds, bucketMissing: true };
-  const { expected, reported, formerStore } = storeScope.getStore() ?? {};
-  if (expected === undefined || reported === undefined) return olds;
-  if (formerStore === undefined && isSameLocation(reported, expected.identity)) return olds;
-  if (formerStore !== undefined && expected.accountId !== undefined) {
+  const scope = storeScope.getStore();
+  const match = scope && matchStore(scope);
+  if (match === undefined || match === "same") return olds;
+  if (match === "noRecord" && scope?.expected?.accountId !== undefined) {
     throw new CosiError(
       "WrongStore",
       `Bucket ${olds.name} cannot move to a store without its account, because the contract ${olds.driver.contract} ` +

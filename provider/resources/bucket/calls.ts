@@ -25,7 +25,6 @@ import { CosiError, errorDetail, withCode } from "../../util/errors";
 import { select } from "../../util/select";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
-import { tryStore, type Subject } from "../store/store-presence";
 import { warnOfEarlierAccount } from "./account-calls";
 import { hasUniqueName } from "./naming";
 import {
@@ -37,31 +36,29 @@ import {
   type CheckedInputs,
   type KnownBucket,
 } from "./state";
-import { storeScope, type StoreScope } from "../../driver/call/store-scope";
+import { storeScope } from "../../driver/call/store-scope";
 import { dataNoun, describeStore } from "./store-name";
-import { targetOf, type Retrying } from "./target";
+import { targetOf, type CallOptions, type Secrets } from "./target";
 import { isAppBucketUrn, isAppDatabaseUrn } from "../../util/type-token";
 import { servesExtension } from "../driver/capabilities";
 
 /**
- * Creates the bucket.
+ * Creates the bucket, and interprets the driver's response.
  *
- * @param earlierAttempt An earlier call may have succeeded.
  * @throws FailedResourceError if the bucket may exist. Any other error means that it was not created.
  */
 export async function createBucket(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
-  secrets?: Secrets,
-  retrying?: Retrying,
+  options: CallOptions = {},
 ): Promise<KnownBucket> {
+  const { earlierAttempt = false } = options;
   const { subject } = targetOf(ctx, inputs, inputs.name);
   const { object, objectId, create: rpc } = contractTerms(inputs.driver);
   if (earlierAttempt && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
   let reply: CreatedBucket;
   try {
-    reply = await sendCreate(ctx, inputs, secrets, retrying);
+    reply = await sendCreate(ctx, inputs, options);
   } catch (error) {
     const unknown = earlierAttempt || outcomeIsUnknown(error);
     if (hasCode(error, status.ALREADY_EXISTS)) return handleAlreadyExists(ctx, inputs, unknown, error);
@@ -100,8 +97,7 @@ export async function createBucket(
 async function sendCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
-  secrets?: Secrets,
-  retrying?: Retrying,
+  { secrets, retrying }: CallOptions = {},
 ): Promise<CreatedBucket> {
   const { name, driver, objects } = inputs;
   const terms = select(inputs, ["protocol", "anonymousAccess", "accessMode"]);
@@ -226,7 +222,7 @@ export async function recoverBucket(
   try {
     return hasAccount(outputs)
       ? await recoverByName(ctx, outputs, secrets)
-      : { bucketId: (await createBucket(ctx, outputs, true, secrets)).bucketId };
+      : { bucketId: (await createBucket(ctx, outputs, { earlierAttempt: true, secrets })).bucketId };
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
@@ -262,7 +258,7 @@ async function recoverByName(
   secrets?: Secrets,
 ): Promise<RecoveredBucket> {
   try {
-    const { bucketId, issued } = await sendCreate(ctx, outputs, secrets);
+    const { bucketId, issued } = await sendCreate(ctx, outputs, { secrets });
     return { bucketId, issued };
   } catch (error) {
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
@@ -277,8 +273,7 @@ export async function deleteBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
   { bucketId, issued }: RecoveredBucket,
-  secrets?: Secrets,
-  retrying?: Retrying,
+  { secrets, retrying }: CallOptions = {},
 ): Promise<void> {
   const { name, parameters: context = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
   const terms = select(outputs, ["protocol", "accessMode"]);
@@ -308,8 +303,8 @@ export async function deleteAtDriver(
 ): Promise<void> {
   const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };
-  const described = () =>
-    `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint }, ctx.drivers.current(driver))}`;
+  const described = (identity?: string) =>
+    `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint }, ctx.drivers.current(driver), identity)}`;
   try {
     await connect(ctx, driver).client.deleteBucket(request, target);
     if (storeScope.getStore()?.wasSkipped === true) return;
@@ -321,28 +316,12 @@ export async function deleteAtDriver(
         `the driver returned NOT_FOUND instead of OK. The ${object} counts as deleted`,
       );
     } else if (!succeededEarlier(error)) {
-      // The error asks the user to empty the bucket. During a move, two stores have a bucket of this name.
-      if (hasCode(error, status.FAILED_PRECONDITION)) {
-        const scope = await respondingStore(ctx, { driver, name, bucketId: request.bucketId });
-        ctx.log.info(`Could not delete ${scope ? storeScope.run(scope, described) : described()}.`);
-      }
+      // The error asks the user to empty the bucket. During a move, two stores have a bucket of this name, so this line
+      // names only a store that has responded, never the one in the state.
+      if (hasCode(error, status.FAILED_PRECONDITION))
+        ctx.log.info(`Could not delete ${described(storeScope.getStore()?.reported ?? "")}.`);
       throw error;
     }
   }
   ctx.log.info(`Deleted ${described()}.`);
 }
-
-/**
- * A scope that names only the store that the driver reaches now. A failed call reports no store, and after a move the
- * recorded one has the original bucket, which the user must not empty by mistake.
- */
-async function respondingStore(ctx: RunContext, bucket: Subject): Promise<StoreScope | undefined> {
-  const current = storeScope.getStore();
-  if (current?.expected === undefined) return current;
-  const scope = { ...current };
-  if (scope.reported === undefined) await tryStore(ctx, bucket, scope, "bucket");
-  return { ...scope, expected: undefined };
-}
-
-/** Store credentials that are passed to the driver with a call. */
-export type Secrets = Readonly<Record<string, string>>;

@@ -14,7 +14,8 @@ import { identifyBucket } from "../../run/resource-id";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket } from "./account-calls";
 import { requireExisting, takeOwnership } from "./adoption";
-import { createBucket, type Secrets } from "./calls";
+import { createBucket } from "./calls";
+import type { Secrets } from "./target";
 import { parametersChanged } from "../shared-plan";
 import { warnOfSharedId } from "./retention";
 import {
@@ -103,7 +104,7 @@ async function resend(
   if (existingBucketId !== undefined) return;
   let returnedId: string;
   try {
-    returnedId = (await createBucket(ctx, inputs, false)).bucketId;
+    returnedId = (await createBucket(ctx, inputs)).bucketId;
   } catch (error) {
     const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
     const outputs = markUnconfirmed({ ...outputsOf(withParametersOf(olds, inputs), olds) });
@@ -202,9 +203,9 @@ async function adoptOrCreate(
   }
   try {
     if (existingBucketId !== undefined)
-      return await grantForBucket(ctx, inputs, existingBucketId, earlierAttempt, retrying);
+      return await grantForBucket(ctx, inputs, existingBucketId, { earlierAttempt, retrying });
     const secrets = await secretsFor(inputs, earlierAttempt, lifecycle);
-    return await createBucket(ctx, inputs, earlierAttempt, secrets, retrying);
+    return await createBucket(ctx, inputs, { earlierAttempt, secrets, retrying });
   } catch (error) {
     const mayExist = error instanceof FailedResourceError;
     if (!mayExist && existingBucketId === undefined) {

@@ -45,7 +45,7 @@ function replacement({ name, driver, bucketId }: StoredBucket, replaces: readonl
 export function dataProtectedMessage(
   olds: StoredBucket,
   replaces: readonly string[],
-  isSameName: boolean,
+  { isSameName = false } = {},
 ): string {
   const { lostClaim = null } = olds;
   const reason = lostClaim === null ? "" : `: ${lostClaim} no longer exists`;
@@ -59,11 +59,11 @@ export function dataProtectedMessage(
     : "";
   return (
     `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data. ` +
-    `${retentionAdvice(olds, isSameName)}. To delete it, ${toDelete}.${toAvoid}`
+    `${retentionAdvice(olds, { isSameName })}. To delete it, ${toDelete}.${toAvoid}`
   );
 }
 
-/** For a replacement under the same name, in an update that also changes the address of the store. */
+/** For a replacement that deletes first, in an update that also changes the address of the store. */
 export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonly string[]): string {
   return (
     `${replacement(olds, replaces)}, while its Driver changes the store's address. That would delete the data at the new ` +
@@ -74,7 +74,7 @@ export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonl
 
 function retentionAdvice(
   { driver, objects, bucketClassName, lostClaim = null }: StoredBucket,
-  isSameName: boolean,
+  { isSameName }: { isSameName: boolean },
 ): string {
   const { object } = contractTerms(driver);
   if (lostClaim !== null) return "To keep the data, revert the change and run pulumi up --refresh first";

@@ -34,6 +34,7 @@ import { withSecretParameters } from "../../pulumi/secret-input";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { warnOfLongId } from "../../driver/issued-fields";
 import { keepObjects } from "../../lifecycle/objects";
+import { isMoveAccepted } from "../store/store-match";
 import { takesGrantsAtCreate } from "../model-registry";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
@@ -347,7 +348,9 @@ export function diff(
   const isIncomplete =
     olds.bucketId === null ||
     [olds.parametersUnsettled, olds.notReady, olds.__policyUnrecorded].includes(true);
-  const changes = isIncomplete || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
+  const isMoving = isOwned(olds) && isMoveAccepted(olds.__store);
+  const changes =
+    isIncomplete || isMoving || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
   // `replaceOnChanges` can turn a change into a replacement, whose preview must still protect the data.
   const mayResume = !changes || !deletesData(storedFacts(olds));
   if (isChecked) ctx.records.plan(ctx.records.of(history), { mayResume });

@@ -1,93 +1,211 @@
+// The delete of a bucket or database. `decideDeletion` is asked three times, each time with more facts: the state and the
+// program, then the Kubernetes objects, then the store. A later request is made only if the data may still be deleted.
 import { status } from "@grpc/grpc-js";
 import type { Presence } from "../../contracts/metadata";
 import { contractTerms, propertyName } from "../../contracts/registry";
+import { decideDeletion, type DeletionDecision, type DeletionFacts } from "../../deletion/decision";
+import { gatherFacts } from "../../deletion/facts";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../lifecycle/bucket-lifecycle";
+import type { DeletePlan } from "../../lifecycle/model";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import { maskParameters } from "../../pulumi/secret-input";
 import type { RunContext } from "../../run/context";
-import { isUsedByAnotherResource } from "../../deletion/in-use";
-import { gatherFacts } from "../../deletion/facts";
+import { identifyBucket } from "../../run/resource-id";
 import { declaredUrn } from "../../run/resource-records";
-import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
+import type { DeleteStep } from "../../run/steps";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail } from "../../util/errors";
-import { identifyBucket } from "../../run/resource-id";
-import type { DeleteStep } from "../../run/steps";
 import { nameInputOf } from "../../util/type-token";
-import { wouldKeepName } from "../deployment/identity";
-import { servesStoreOf, wasNotFound } from "../store/operation-guard";
 import { modelNamed } from "../model-registry";
+import { wasNotFound } from "../store/operation-guard";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
-import { aliasesOf } from "./aliases";
 import { deleteBucket, recoverBucket } from "./calls";
 import { lifecycleOf } from "./lifecycle";
+import { isDeclaredAgain, isInUse } from "./other-users";
 import { byOption, dataProtectedMessage } from "./plan-errors";
 import { recordPolicy } from "./recorded-policy";
+import {
+  matchRespondingStore,
+  storeMovingError,
+  warnOfBothCopies,
+  warnOfPossibleOriginal,
+} from "./responding-store";
 import { policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
-import { ownedBucket, type BucketHistory, type BucketInputs, type BucketOutputs } from "./state";
-import { dataNoun, describeStore, hasOtherAddress, storeAddress } from "./store-name";
+import { ownedBucket, type BucketInputs, type BucketOutputs } from "./state";
+import { dataNoun, describeStore } from "./store-name";
+
+type Step = DeleteStep<BucketInputs, BucketOutputs>;
+
+/** The Kubernetes objects of a bucket, and what their model has planned for this delete. Absent without objects. */
+interface Objects {
+  readonly lifecycle: BucketLifecycle | undefined;
+  readonly plan: DeletePlan | undefined;
+}
 
 /** Deletes or retains the bucket, then releases the Kubernetes objects. */
-export async function remove(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  step: DeleteStep<BucketInputs, BucketOutputs>,
-): Promise<void> {
-  const { name, bucketId, driver, objects } = outputs;
-  const { driverName } = driver;
-  const record = ctx.records.of(step.history);
-  ctx.records.plan(record, { deletedFirst: undefined });
+export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step): Promise<void> {
+  const { name, bucketId, driver } = outputs;
+  ctx.records.plan(ctx.records.of(step.history), { deletedFirst: undefined });
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
   const subject = { stored: outputs, bucket: outputs };
   const inUse = isDeclaredAgain(ctx, outputs, step.history) || (await isInUse(ctx, outputs, bucketId));
   const facts = gatherFacts(ctx, subject, { inUse });
-  // `replaceOnChanges` also replaces an unchanged resource whose last update failed.
-  const isReplaced = step.isForced && record.mayResume === true;
-  const { action, reason } = decideDeletion(gatherFacts(ctx, subject, { inUse, isReplaced }));
-  if (action === "reject")
-    throw new CosiError("DataProtected", dataProtectedMessage(outputs, [byOption], false));
-  if (reason === "program" || reason === "unknown") warnOfRetainInProgram(ctx, outputs, reason === "program");
-  // Even if another resource uses the bucket now, this one must revoke its account and remove its finalizers.
-  const entry = identifyBucket(outputs).id;
-  if (reason === "inUse" && !hasAccount(outputs) && ctx.objectUsage.isUsed(objects, entry)) {
-    await release(ctx, outputs);
+  const { reason } = await decideByProgram(ctx, outputs, step, { inUse });
+  // Another resource has taken over the bucket and its Kubernetes objects. Unless this entry has an account to revoke,
+  // nothing is left to clean up.
+  const isTakenOver =
+    reason === "inUse" && ctx.objectUsage.isUsed(outputs.objects, identifyBucket(outputs).id);
+  if (isTakenOver && !hasAccount(outputs)) {
+    await recordRelease(ctx, outputs);
     warnOfReleasedSettings(ctx, outputs, step);
     return;
   }
+
   const lifecycle = lifecycleOf(ctx, outputs);
   const mayExist = outputs.nothingMade !== true;
-  if (action === "delete" && mayExist && outputs.protectData)
-    await rejectDeletionByRevert(ctx, declaredUrn(outputs), `The ${contractTerms(driver).object} ${name}`);
-  // OS1-072: the objects are deleted under Retain too, and another owner's access may need them.
-  const plan = await lifecycle?.beforeDelete({ name, bucketId, driverName, mayExist, facts });
+  // OS1-072: this runs under `Retain` too. The objects are deleted either way, and another stack's access may need them.
+  const plan = await lifecycle?.beforeDelete({
+    name,
+    bucketId,
+    driverName: driver.driverName,
+    mayExist,
+    facts,
+  });
   const live = outputs.objectsUnreachable === true ? (["unknown"] as const) : plan?.live;
-  const decision = decideDeletion(gatherFacts(ctx, subject, { inUse, live }));
-  const earlierAttempt = plan?.earlierAttempt === true;
+  // A removal that Pulumi's calls cannot tell from a forced replacement gets the stricter rule.
+  const deletesFirst = step.removal === "deleteFirst" || step.removal === "unknown";
+  let decision: DeletionDecision;
   try {
-    if (mayExist && decision.action === "delete" && plan?.backend !== false)
-      await deleteInBackend(ctx, outputs, lifecycle);
-    else if (mayExist && (reason !== "inUse" || hasAccount(outputs)))
-      await retain(ctx, outputs, earlierAttempt, lifecycle);
+    const liveFacts = gatherFacts(ctx, subject, { inUse, live, deletesFirst });
+    decision = await deleteOrRetain(ctx, outputs, liveFacts, { lifecycle, plan });
   } catch (error) {
-    // This failure does not rule out that an earlier attempt succeeded.
-    const outcomeUnknown = earlierAttempt || outcomeIsUnknown(error);
+    // Even after a definite failure, the delete of an earlier run may have succeeded.
+    const outcomeUnknown = plan?.earlierAttempt === true || outcomeIsUnknown(error);
     await lifecycle?.deleteFailed({ outcomeUnknown, reason: ctx.log.secrets.apply(errorText(error)) });
     throw error;
   }
-  const presence = decision.action === "retain" ? await release(ctx, outputs) : undefined;
+  // A bucket of this name in a store without the record is not ours, so nothing is written to it or said about it.
+  const isReleased = decision.action === "retain" && decision.reason !== "noRecord";
+  const presence = isReleased ? await recordRelease(ctx, outputs) : undefined;
   await lifecycle?.deleted(plan);
-  if (decision.action !== "delete") warnOfReleasedSettings(ctx, outputs, step);
-  if (decision.action !== "retain" || decision.reason === "inUse" || bucketId === null) return;
-  reportRetained(
-    ctx,
-    { ...outputs, bucketId },
-    retentionReason(decision.reason, policyInput(outputs)),
-    presence,
+  if (isReleased) warnOfReleasedSettings(ctx, outputs, step);
+  if (decision.action === "retain") reportRetained(ctx, outputs, decision.reason, presence);
+}
+
+/**
+ * Decides from the state and the program alone, before any Kubernetes object is changed.
+ *
+ * @throws CosiError `DataProtected` if an option replaces a protected bucket, or if the removal reverts a rename.
+ */
+async function decideByProgram(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  step: Step,
+  { inUse }: { inUse: boolean },
+): Promise<DeletionDecision> {
+  // `check` has let this bucket pass as one whose failed replacement may be resumed. But `replaceOnChanges` also replaces
+  // an unchanged resource whose last update failed, and `protectData` must stop that here.
+  const isReplaced = step.isForced && ctx.records.of(step.history).mayResume === true;
+  const decision = decideDeletion(
+    gatherFacts(ctx, { stored: outputs, bucket: outputs }, { inUse, isReplaced }),
   );
+  const { action, reason } = decision;
+  if (action === "reject") throw new CosiError("DataProtected", dataProtectedMessage(outputs, [byOption]));
+  if (reason === "program" || reason === "unknown")
+    warnOfRetainInProgram(ctx, outputs, { mayBeRenamed: reason === "unknown" });
+  if (action === "delete" && outputs.nothingMade !== true && outputs.protectData) {
+    const subject = `The ${contractTerms(outputs.driver).object} ${outputs.name}`;
+    await rejectDeletionByRevert(ctx, declaredUrn(outputs), subject);
+  }
+  return decision;
+}
+
+/**
+ * Makes the driver calls that the decision requires. If every policy deletes the data, the store is asked first.
+ *
+ * @returns The final decision.
+ * @throws CosiError `DataProtected` if a replacement would delete the data at another address than the state records.
+ */
+async function deleteOrRetain(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  facts: DeletionFacts,
+  objects: Objects,
+): Promise<DeletionDecision> {
+  const byPolicy = decideDeletion(facts);
+  if (outputs.nothingMade === true) return byPolicy;
+  // A model can postpone or skip the backend's delete, for example while another stack still has an access.
+  if (byPolicy.action !== "delete" || objects.plan?.backend === false) {
+    if (byPolicy.reason !== "inUse" || hasAccount(outputs)) await retain(ctx, outputs, objects);
+    return byPolicy;
+  }
+  const store = await matchRespondingStore(ctx, outputs);
+  const decision = decideDeletion({ ...facts, store });
+  if (decision.action === "reject") throw storeMovingError(outputs);
+  if (decision.reason === "copy") await retain(ctx, outputs, objects);
+  if (decision.action === "retain") return decision;
+  const isDeleted = await deleteInBackend(ctx, outputs, objects.lifecycle);
+  if (isDeleted && (store === "otherAddress" || store === "leftoverRecord"))
+    warnOfPossibleOriginal(ctx, outputs);
+  return decision;
+}
+
+/** @returns False if no delete was sent, because the bucket was never created or another resource uses it. */
+async function deleteInBackend(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  lifecycle: BucketLifecycle | undefined,
+): Promise<boolean> {
+  const { bucketId, issued } = outputs;
+  const bucket =
+    bucketId === null
+      ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
+      : { bucketId, issued: issued ?? undefined };
+  if (bucket === null) return false;
+  const retrying = lifecycle?.retrying;
+  // Ask again just before the call: the ID may only now be known, and another resource may have adopted it meanwhile.
+  if (await isInUse(ctx, outputs, bucket.bucketId)) {
+    if (bucket.issued !== undefined)
+      await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, { retrying });
+    return false;
+  }
+  await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
+  await deleteBucket(ctx, outputs, bucket, { secrets: await lifecycle?.driverSecrets("delete"), retrying });
+  return true;
+}
+
+/** Revokes the account of a retained bucket, if it has one. Warns if it is unknown whether the bucket exists. */
+async function retain(ctx: RunContext, outputs: BucketOutputs, { lifecycle, plan }: Objects): Promise<void> {
+  const { name, driver, existingBucketId, issued = null } = outputs;
+  const bucketId = outputs.bucketId ?? (hasAccount(outputs) ? existingBucketId : undefined);
+  if (bucketId === undefined) {
+    // K02-097: only a repeated create call would return the ID and the account, and that call could create the bucket.
+    const advice = hasAccount(outputs)
+      ? "It is retained, so no cleanup was attempted. Check the backend for the bucket and for active access keys."
+      : "Its policy is Retain, so no cleanup was attempted. Check the backend for it.";
+    ctx.log.warn(contractTerms(driver).object, name, `its creation was never confirmed. ${advice}`);
+  } else if (hasAccount(outputs)) {
+    const account = issued ?? (await recoverAccount(ctx, outputs, bucketId));
+    const attempt = { earlierAttempt: plan?.earlierAttempt === true, retrying: lifecycle?.retrying };
+    if (account !== null) await revokeBucketAccount(ctx, outputs, bucketId, account, attempt);
+  }
+}
+
+/**
+ * Writes `Released` to the store's record, so that an older state cannot delete the retained bucket. If another resource
+ * owns the bucket now, the record gets the policy of that resource instead.
+ *
+ * @returns Whether the store has the bucket, if the call has shown that.
+ */
+async function recordRelease(ctx: RunContext, outputs: BucketOutputs): Promise<Presence | undefined> {
+  const policy = ctx.buckets.ownerPolicy(ownedBucket(outputs, outputs.bucketId)) ?? "Released";
+  if (policy === outputs.deletionPolicy && outputs.__policyUnrecorded !== true) return undefined;
+  const outcome = await recordPolicy(ctx, outputs, policy);
+  return outcome === "unrecorded" ? undefined : outcome;
 }
 
 /**
@@ -102,20 +220,29 @@ export function withAdviceToKeep(error: unknown, { removal }: Pick<DeleteStep, "
   return new CosiError(error.errorCode, `${errorDetail(error)} ${advice}`, { cause: error });
 }
 
-/** A bucket that the store has lost has no data to return to. Without a response from the store, the last refresh decides. */
+/** Says why the bucket was not deleted, and how to use it again. */
 function reportRetained(
   ctx: RunContext,
-  outputs: BucketOutputs & { bucketId: string },
-  why: string,
+  outputs: BucketOutputs,
+  reason: Extract<DeletionDecision, { action: "retain" }>["reason"],
   presence: Presence | undefined,
 ): void {
-  const { driver, bucketId, bucketMissing } = outputs;
-  if (presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing")
-    return;
-  ctx.log.info(
-    `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
-      `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
-  );
+  const { name, driver, bucketId, bucketMissing } = outputs;
+  // A bucket that the store has lost has no data to return to. If the store was not asked, the last refresh decides.
+  const isLost =
+    presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing";
+  if (reason === "copy") warnOfBothCopies(ctx, outputs);
+  else if (reason === "noRecord")
+    ctx.log.info(
+      `Did not delete ${dataNoun(driver)} ${bucketId ?? name}: the accepted store has no record of it.`,
+    );
+  else if (reason !== "inUse" && bucketId !== null && !isLost) {
+    const why = retentionReason(reason, policyInput(outputs));
+    ctx.log.info(
+      `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
+        `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
+    );
+  }
 }
 
 function adoptingInput(
@@ -136,112 +263,4 @@ function retentionReason(
   if (reason === "adopted") return "it existed before";
   if (reason === "unknown") return `its ${policy} could not be determined`;
   return `${policy} is "Retain" in the ${reason === "live" ? "cluster" : reason}`;
-}
-
-/**
- * True, with a warning, if a failed update replaced this bucket and the program has since returned to its inputs,
- * without a name. Removing a name keeps it, so such a program does not lead back to this bucket.
- */
-function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
-  const { name, driver, parent, nameComputed, nothingMade } = outputs;
-  const { stored, inputs } = history;
-  if (stored === undefined || nothingMade === true) return false;
-  const { name: successor = name, existingBucketId } = stored;
-  // A replacement can have the same explicit name, as a copy in another store does.
-  const isDeclared =
-    nameComputed === true
-      ? successor !== name && existingBucketId === undefined && ctx.records.of(history).nextName === name
-      : wouldKeepName(outputs, inputs) && (successor !== name || !wouldKeepName(stored, inputs));
-  if (!isDeclared || ctx.records.bucketByName(driver, name).createdBy) return false;
-  const input = nameInputOf(parent);
-  const text =
-    `A failed update replaced it, and without ${input} the program does not lead back to it. ` +
-    `It was retained. To return to it, set ${input}: "${name}".` +
-    (inputs?.deletionPolicy === "Delete"
-      ? ' Also set deletionPolicy to "Retain" for that update, or it deletes the data that is in use now.'
-      : "");
-  ctx.log.warn(contractTerms(driver).object, name, text);
-  return true;
-}
-
-/** True if another resource of this run uses or declares a bucket that would be deleted. Throws if that is unclear. */
-async function isInUse(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
-  if (!deletesData(storedFacts(outputs))) return false;
-  if (await isInUseAs(ctx, outputs, bucketId)) return true;
-  for (const alias of bucketId === null ? [] : await aliasesOf(ctx, outputs, bucketId)) {
-    if (await isInUseAs(ctx, outputs, alias)) return true;
-  }
-  return false;
-}
-
-async function isInUseAs(ctx: RunContext, outputs: BucketOutputs, bucketId: string | null): Promise<boolean> {
-  const bucket = ownedBucket(outputs, bucketId);
-  const entry = identifyBucket(outputs).id;
-  const distinctFrom = [];
-  // One store can have several addresses, which only its drivers can tell.
-  for (const driver of ctx.buckets.isInUse(bucket, entry) ? [] : ctx.buckets.otherDrivers(bucket)) {
-    const isSame = await servesStoreOf(ctx, { ...outputs, bucketId }, driver);
-    if (isSame === true) ctx.buckets.keep({ driver: outputs.driver, ids: bucket.ids });
-    if (isSame === false) distinctFrom.push(driver);
-  }
-  const facts = gatherFacts(ctx, { stored: outputs, bucket: outputs });
-  const kind = contractTerms(outputs.driver).object;
-  return isUsedByAnotherResource(ctx, kind, { ...bucket, distinctFrom }, outputs, facts);
-}
-
-/** Records at the store that the bucket has lost its resource, or the policy of the resource that owns it now. */
-async function release(ctx: RunContext, outputs: BucketOutputs): Promise<Presence | undefined> {
-  const policy = ctx.buckets.ownerPolicy(ownedBucket(outputs, outputs.bucketId)) ?? "Released";
-  if (policy === outputs.deletionPolicy && outputs.__policyUnrecorded !== true) return undefined;
-  const outcome = await recordPolicy(ctx, outputs, policy);
-  return outcome === "unrecorded" ? undefined : outcome;
-}
-
-async function deleteInBackend(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  lifecycle: BucketLifecycle | undefined,
-): Promise<void> {
-  const { bucketId, issued } = outputs;
-  const bucket =
-    bucketId === null
-      ? await recoverBucket(ctx, outputs, await lifecycle?.driverSecrets("create"))
-      : { bucketId, issued: issued ?? undefined };
-  if (bucket === null) return;
-  // Another resource may have adopted the id in the meantime.
-  if (await isInUse(ctx, outputs, bucket.bucketId)) {
-    if (bucket.issued !== undefined)
-      await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, false, lifecycle?.retrying);
-    return;
-  }
-  await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
-  await deleteBucket(ctx, outputs, bucket, await lifecycle?.driverSecrets("delete"), lifecycle?.retrying);
-  const { driver } = outputs;
-  if (!hasOtherAddress(driver, ctx.drivers.current(driver))) return;
-  const text =
-    `the delete went to the Driver's new address. If that was a copy, ${storeAddress(outputs) ?? "the former store"} ` +
-    "still has the original, with its data and its settings.";
-  ctx.log.warn(dataNoun(driver), bucket.bucketId, text);
-}
-
-/** Revokes the account of a retained bucket, if it has one. */
-async function retain(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  earlierAttempt: boolean,
-  lifecycle: BucketLifecycle | undefined,
-): Promise<void> {
-  const { name, driver, existingBucketId, issued = null } = outputs;
-  const bucketId = outputs.bucketId ?? (hasAccount(outputs) ? existingBucketId : undefined);
-  if (bucketId === undefined) {
-    // K02-097: repeating the create call to find the account could create the bucket.
-    const advice = hasAccount(outputs)
-      ? "It is retained, so no cleanup was attempted. Check the backend for the bucket and for active access keys."
-      : "Its policy is Retain, so no cleanup was attempted. Check the backend for it.";
-    ctx.log.warn(contractTerms(driver).object, name, `its creation was never confirmed. ${advice}`);
-  } else if (hasAccount(outputs)) {
-    const account = issued ?? (await recoverAccount(ctx, outputs, bucketId));
-    if (account !== null)
-      await revokeBucketAccount(ctx, outputs, bucketId, account, earlierAttempt, lifecycle?.retrying);
-  }
 }

@@ -22,7 +22,7 @@ import {
   type BucketOutputs,
   type StoredBucket,
 } from "./state";
-import { hasOtherAddress } from "./store-name";
+import { declaresOtherAddress } from "./store-name";
 
 /**
  * Rejects a replacement that would delete protected data or request the name of a retained bucket.
@@ -54,10 +54,8 @@ export function planReplacement(
   const adoptsItself = isChecked && news.existingBucketId === bucketId;
   const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
   if (decision.action === "reject")
-    throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, isSameName));
-  // The delete would reach the copy in the new store. A revert would then be another replacement, and delete the original.
-  const isMoving = bucketId !== null && hasOtherAddress(olds.driver, ctx.drivers.current(olds.driver));
-  if (losesData && isSameName && isMoving)
+    throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, { isSameName }));
+  if (losesData && (isSameName || !isChecked || olds.objects !== undefined) && isRejectedAsMoving(ctx, olds))
     throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, replaces));
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
@@ -67,6 +65,21 @@ export function planReplacement(
     if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
   }
   if (!isChecked) ctx.records.plan(record, { deletedFirst: { name, losesData } });
+}
+
+/**
+ * Predicts from the program's text that the delete of a replacement will be rejected, because the store moves in the same
+ * update. Stopping in the preview keeps the bucket's keys, which Pulumi would revoke before that delete.
+ */
+function isRejectedAsMoving(ctx: RunContext, olds: StoredBucket): boolean {
+  if (olds.bucketId === null || !declaresOtherAddress(olds.driver, ctx.drivers.current(olds.driver)))
+    return false;
+  const facts = gatherFacts(
+    ctx,
+    { stored: olds, bucket: olds },
+    { store: "otherAddress", deletesFirst: true },
+  );
+  return decideDeletion(facts).reason === "moving";
 }
 
 /** False if the new bucket can be created while workloads still use the old one. Call it after the bucket's check. */

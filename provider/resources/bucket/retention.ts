@@ -69,9 +69,17 @@ export function warnOfKeptName(
   );
 }
 
-/** Warns that the program overrides the state. @param isCertain False if the resource may have been renamed. */
-export function warnOfRetainInProgram(ctx: RunContext, olds: StoredBucket, isCertain = true): void {
-  const where = isCertain ? "the program" : "a resource of the program that may be its replacement";
+/**
+ * Warns that the program's `Retain` overrides the state's `Delete`.
+ *
+ * @param mayBeRenamed The `Retain` is that of a new resource, which may or may not be this one under another name.
+ */
+export function warnOfRetainInProgram(
+  ctx: RunContext,
+  olds: StoredBucket,
+  { mayBeRenamed = false } = {},
+): void {
+  const where = mayBeRenamed ? "a resource of the program that may be its replacement" : "the program";
   ctx.log.warn(
     contractTerms(olds.driver).object,
     olds.name,

@@ -47,3 +47,14 @@ export function targetOf(
     retrying,
   };
 }
+
+/** The circumstances of a driver call. A bucket without Kubernetes objects has at most `earlierAttempt`. */
+export interface CallOptions {
+  /** An earlier run sent the same call, which may have succeeded. @default false */
+  readonly earlierAttempt?: boolean;
+  readonly secrets?: Secrets | undefined;
+  readonly retrying?: Retrying | undefined;
+}
+
+/** Store credentials that a class passes to the driver with each call. */
+export type Secrets = Readonly<Record<string, string>>;

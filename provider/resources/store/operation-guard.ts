@@ -16,8 +16,9 @@ import {
 } from "../../driver/call/store-scope";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import { CosiError, withCode } from "../../util/errors";
-import { isRecord, readString, sameValue, secretOutput, tryParseRecord } from "../../util/values";
+import { isRecord, sameValue, secretOutput } from "../../util/values";
 import { withGoneStore } from "./gone-store";
+import { addressOfStore, matchStore } from "./store-match";
 import { askStore, kindOf, tryStore } from "./store-presence";
 import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
@@ -133,7 +134,7 @@ export class OperationGuard<Inputs extends OwnedResource, Outputs extends Stored
     const { props } = result;
     if (props === undefined) return result;
     // Only an update moves a resource to another store.
-    const isInPlace = scope.formerStore === undefined && isSameLocation(scope.reported, olds.__store);
+    const isInPlace = olds.__store !== undefined && matchStore(scope) === "same";
     const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
     const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
     return { ...result, props: { ...props, ...record, ...drift } };
@@ -371,11 +372,6 @@ export async function servesStoreOf(
     if (!(error instanceof CosiError)) throw error;
     return error.errorCode === "WrongStore" ? false : undefined;
   }
-}
-
-/** The address in a store's identity. */
-function addressOfStore(identity: string): string {
-  return readString(tryParseRecord(identity)?.["address"]);
 }
 
 /** Names the bucket or the keys that stay in the former store, because no later run can reach them. */

@@ -8,6 +8,15 @@ import {
 import { readFile } from "../../support/docs/page";
 
 const policies = ["Retain", "Delete", "unknown"] as const;
+const stores = [
+  undefined,
+  "same",
+  "sameAddress",
+  "otherAddress",
+  "copy",
+  "leftoverRecord",
+  "noRecord",
+] as const;
 const flags = [false, true];
 const liveObjects = [[], ...policies.flatMap((one) => [[one], ...policies.map((other) => [one, other])])];
 
@@ -18,7 +27,9 @@ const everyCase: DeletionFacts[] = policies
   .flatMap((facts) => flags.map((adopted) => ({ ...facts, adopted })))
   .flatMap((facts) => [...flags, "unknown" as const].map((inUse) => ({ ...facts, inUse })))
   .flatMap((facts) => flags.map((protectedReplacement) => ({ ...facts, protectedReplacement })))
-  .flatMap((facts) => flags.map((byController) => ({ ...facts, byController })));
+  .flatMap((facts) => flags.map((byController) => ({ ...facts, byController })))
+  .flatMap((facts) => stores.map((store) => ({ ...facts, store })))
+  .flatMap((facts) => flags.map((deletesFirst) => ({ ...facts, deletesFirst })));
 
 const situations: Record<string, (facts: DeletionFacts) => boolean> = {
   adopted: ({ adopted }) => adopted === true,
@@ -26,6 +37,10 @@ const situations: Record<string, (facts: DeletionFacts) => boolean> = {
   "possibly in use": ({ inUse }) => inUse === "unknown",
   "protected replacement": ({ protectedReplacement }) => protectedReplacement === true,
   "unknown policy": ({ state, program, live = [] }) => [state, program, ...live].includes("unknown"),
+  "accepted store without the record": ({ store }) => store === "noRecord",
+  "deleted first, at another address": ({ store, deletesFirst }) =>
+    deletesFirst === true && (store === "otherAddress" || store === "copy"),
+  "another address and another ID": ({ store }) => store === "copy",
 };
 
 const reasons: Record<DeletionDecision["reason"], RegExp> = {
@@ -38,6 +53,9 @@ const reasons: Record<DeletionDecision["reason"], RegExp> = {
   protectData: /protectData/,
   liveDeletes: /controller might delete/,
   mayBeInUse: /unclear/,
+  noRecord: /not ours/,
+  moving: /revert would delete the original/,
+  copy: /is a copy/,
   policy: /Every policy/,
 };
 
@@ -72,19 +90,16 @@ describe("the deletion decision [DATA-003]", () => {
         .slice(1, -1)
         .map((cell) => cell.replaceAll("`", "").trim()),
     );
-  const rowOf = (facts: DeletionFacts) => rows.find((row) => matches(row, facts));
+  const casesByRow = Map.groupBy(everyCase, (facts) => rows.find((row) => matches(row, facts)));
 
   it("has a row in docs/development/architecture.md for every combination of facts", () => {
-    assert.deepEqual(
-      everyCase.filter((facts) => rowOf(facts) === undefined),
-      [],
-    );
+    assert.equal(casesByRow.get(undefined)?.[0], undefined);
   });
 
   for (const row of rows) {
     const [action, reason = ""] = row.slice(5);
     it(`is ${String(action)}: ${reason}`, () => {
-      const cases = everyCase.filter((facts) => rowOf(facts) === row);
+      const cases = casesByRow.get(row) ?? [];
       assert.notEqual(cases.length, 0, "earlier rows hide this one");
       for (const facts of cases) {
         const decision = decideDeletion(facts);

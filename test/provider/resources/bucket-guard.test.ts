@@ -54,7 +54,7 @@ describe("the store and owner that a resource records, on fake stores", () => {
       create: (news: BucketInputs) =>
         bucketGuard(ctx).write(undefined, news, {}, async () => {
           const inputs = checked(ctx, news);
-          return { id: inputs.name, outs: outputsOf(inputs, await createBucket(ctx, inputs, false)) };
+          return { id: inputs.name, outs: outputsOf(inputs, await createBucket(ctx, inputs)) };
         }),
       update: (_id: string, olds: BucketOutputs, news: BucketInputs) =>
         bucketGuard(ctx).write(olds, news, {}, () =>

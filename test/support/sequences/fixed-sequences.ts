@@ -45,6 +45,12 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "a move to a store that has the bucket but not the account": `minio minio
     staging add slot=a access=rw; staging up
     staging rotate slot=a; staging move-store copy=tags; staging up-accepting-store`,
+  "a move in the shell that also replaces an unprotected bucket, and its revert": `minio minio
+    staging driver shell; staging add slot=a unprotected bucket=photos delete=emptying; staging up
+    staging move-shell; staging change-parameter slot=a parameter=unversioned; staging up`,
+  "a move of the store in which an option replaces an unprotected claim, and its revert": `minio minio
+    staging add-claim slot=a unprotected bucket=photos delete=emptying; staging trigger-claim slot=a; staging up
+    staging move-store copy=tags; staging trigger-claim slot=a; staging up`,
   "a failed rollout of narrower rights, and its revert": `minio minio
     staging add slot=a app; staging up; staging change-limit slot=a limit=prefix; staging up-failing-rollout`,
   "a failed rollout to a new bucket, and its retry": `garage minio
@@ -538,6 +544,21 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a destroy that runs a program whose store has moved, with a public bucket": `minio minio
     production add slot=a setting=public app delete=emptying; production up-accepting-store
     production move-store copy=tags; production destroy run-program`,
+  "a move of the store in which --replace replaces a claim": `minio minio
+    staging add-claim slot=a unprotected bucket=photos delete=emptying; staging up
+    staging move-store copy=tags; staging up-replace slot=a`,
+  "a move of the store that also removes a bucket with Delete and emptyOnDelete": `minio minio
+    staging add slot=a bucket=photos delete=emptying; staging up
+    staging move-store copy=tags; staging remove slot=a; staging up; staging revert-update`,
+  "the revert of a new bucket in an accepted store, which has another stack's copy of that name": `minio minio
+    staging driver store=second; staging add slot=a bucket=photos delete=emptying; staging up
+    production add slot=a app delete=emptying; production up; staging move-store copy=objects
+    staging up-accepting-store; production move-store copy=objects; production up-accepting-store
+    staging move-store; staging move-store; staging admin-delete slot=a; production move-store
+    production add slot=b bucket=photos delete=emptying; production up-accepting-store`,
+  "a trigger in the update that moves a Secret, while a restarted workload names the former one": `minio minio
+    staging add slot=a app; staging toggle-restart of=a; staging up-once; staging start-pods of=a kind=plain
+    staging toggle-adopted-secret slot=a; staging change-trigger of=a; staging up`,
 };
 
 /**

@@ -457,6 +457,10 @@ export const operations = {
       Object.assign(bucketIn(program, args.slot) ?? {}, { replaceWith: args.of });
     },
   ),
+  /** Adding the trigger replaces nothing. Each later step replaces the claim's bucket. */
+  "trigger-claim": bucketEdit({}, {}, (bucket) => {
+    if (bucket.isClaim) bucket.trigger = (bucket.trigger ?? 0) + 1;
+  }),
   set: bucketEdit({ ownership: 2, settings: 5, stores: 2 }, { setting }, (bucket, args) => {
     declareSetting(bucket, args.setting);
   }),
@@ -593,6 +597,14 @@ export const operations = {
       });
     },
   ),
+  /** It has no weight: a changed shell causes no diff, so the invariants hold only if the next update is rejected. */
+  "move-shell": operation("edit", {}, {}, async (session) => {
+    if (!session.isDeployed || !session.program.usesShell) return false;
+    await session.copyBuckets(true);
+    return session.edit((program) => {
+      program.store = program.store === "first" ? "second" : "first";
+    });
+  }),
 
   up: operation(
     "command",

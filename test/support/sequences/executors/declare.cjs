@@ -17,6 +17,14 @@ function Script(_name, { source, config = {} }) {
   compileFunction(source, ["require", "exports"])(require, {});
 }
 
+/** Turns `bucketTrigger` into a transformation, which a declaration cannot contain. */
+function withBucketTrigger({ bucketTrigger: replacementTrigger, ...options } = {}) {
+  if (replacementTrigger === undefined) return options;
+  const trigger = ({ type, props, opts }) =>
+    type.endsWith("cosi:Bucket") ? { props, opts: { ...opts, replacementTrigger } } : undefined;
+  return { ...options, transformations: [trigger] };
+}
+
 const classes = { FakeWorkload, Parent, Script };
 
 module.exports = function declare(declarations) {
@@ -39,6 +47,6 @@ module.exports = function declare(declarations) {
   };
   for (const { type, id, name, args, options } of declarations) {
     const Resource = classes[type] ?? type.split(".").reduce((module, key) => module[key], cosi);
-    resources.set(id ?? name, new Resource(name.split("/").at(-1), resolve(args), resolve(options)));
+    resources.set(id ?? name, new Resource(name.split("/").at(-1), resolve(args), withBucketTrigger(resolve(options))));
   }
 };

@@ -212,10 +212,7 @@ export function mayFailForHolders({ keys, command, stateAfter, result: { output 
   if (output.includes("granting the same account again"))
     return named.length > 0 && command.replace !== undefined;
   // The grant cannot know that the update will leave a workload on the former Secret, so it expects a rollout.
-  const secrets = stateAfter
-    .filter(({ urn }) => urn.includes(":Secret::"))
-    .map(({ outputs }) => `${String(outputs["namespace"])}/${String(outputs["name"])}`);
-  if (output.includes("use a former Secret") && named.some(({ secret }) => !secrets.includes(secret)))
+  if (output.includes("use a former Secret") && named.some((holder) => usesFormerSecret(holder, stateAfter)))
     return true;
   // A stuck rollout also counts if its Pods have the team's key, because no Pod shows which key it has read.
   return named.some(
@@ -236,16 +233,27 @@ function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
 }
 
 function isRolledByUpdate(
-  { stack: { program, inForce } }: Run,
+  { stack: { program, inForce }, stateAfter }: Run,
   { place, grantedTo }: OldKey,
-  { kind }: Holder,
+  holder: Holder,
 ): boolean {
+  const { kind } = holder;
   const isApp = typeof place === "string" || bucketIn(program, place.slot)?.isApp === true;
   // Setting the input restarts nothing, so it must have been set when the Secret changed.
   const restarts = [grantedTo, ...[program, ...inForce].map((each) => accessAt(each, place))].every(
     (access) => access?.restartWorkloads,
   );
-  return kind === "annotated" || (isApp && restarts && kind !== "job");
+  // A restart cannot give the new key to a workload that names a former Secret.
+  return (
+    kind === "annotated" || (isApp && restarts && kind !== "job" && !usesFormerSecret(holder, stateAfter))
+  );
+}
+
+function usesFormerSecret({ secret }: Holder, state: Run["stateAfter"]): boolean {
+  return !state.some(
+    ({ urn, outputs }) =>
+      urn.includes(":Secret::") && `${String(outputs["namespace"])}/${String(outputs["name"])}` === secret,
+  );
 }
 
 function objectionToSilence({ result }: Run, holders: readonly Holder[]): Silence | undefined {

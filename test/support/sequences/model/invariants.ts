@@ -65,6 +65,16 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     }
   },
 
+  *"a copy is not deleted in the run that moves to its store"(run) {
+    const { inForce } = run.stack;
+    for (const address of run.before.buckets.keys()) {
+      const isNewStore = inForce.every(
+        ({ store, hasAllDrivers }) => !hasAllDrivers && store !== partsOf(address)[0],
+      );
+      if (isNewStore && wasLost(address, run)) yield `${address} lost its objects`;
+    }
+  },
+
   *"no object is set to expire or made public unless the program asked for that"(run) {
     for (const [address, bucket] of run.after.buckets) {
       const before = wasLost(address, run) ? undefined : run.before.buckets.get(address);

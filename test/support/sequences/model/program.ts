@@ -91,6 +91,8 @@ export interface BucketSpec extends Named {
   settings: SettingName[];
   parameter?: ParameterName | undefined;
   replaceWith?: Slot | undefined;
+  /** The `replacementTrigger` that a transformation gives the bucket of a claim. */
+  trigger?: number | undefined;
   accesses: Partial<Record<Role, AccessSpec>>;
 }
 

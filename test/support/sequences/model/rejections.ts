@@ -290,7 +290,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "a replacement would delete data in another store than the state records": {
-    error: /\[DataProtected\] .*changes the store's address/,
+    error: /\[DataProtected\] .*(changes the store's address|at another address than the state records)/,
     applies: (run) =>
       programsOf(run).some(({ store }) => store !== run.stack.program.store) &&
       replaced(run).some(([bucket]) => bucket.policy === "Delete"),

@@ -16,12 +16,13 @@ export function changesIdentity(earlier: BucketSpec, later: BucketSpec): boolean
   return isRenamed || isMoved || later.adopts !== earlier.adopts || later.parameter !== earlier.parameter;
 }
 
-/** True if `--replace` or `replaceWith` can replace the resource. */
+/** True if `--replace`, `replacementTrigger` or `replaceWith` can replace the resource. */
 export function isForced(run: Run, bucket: BucketSpec): boolean {
   const { stack, command } = run;
   if (command.replace === bucket.slot && command.role === undefined) return true;
   const earlier = stack.inForce.flatMap(({ buckets }) => buckets);
   const options = [bucket, ...earlier.filter((each) => continues(bucket, each))];
+  if (options.some(({ trigger }) => trigger !== undefined && trigger !== bucket.trigger)) return true;
   return options
     .flatMap(({ replaceWith }) => bucketIn(stack.program, replaceWith) ?? [])
     .some(

@@ -105,9 +105,10 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
-    says: /Run pulumi up with only the Driver's change, then make the other change/,
-    follow(user) {
+    says: /Run pulumi up with only the Driver's change, then|undo what causes the replacement, and run `PULUMI_COSI_ACCEPT_STORE=(\S+) pulumi up`/,
+    follow(user, accepted) {
       const { store } = user.session.program;
+      if (accepted !== "") user.variables["PULUMI_COSI_ACCEPT_STORE"] = accepted;
       return updateFirst(user, (_, program) => {
         program.store = store;
       });
