@@ -1,5 +1,6 @@
 /*
- * The only place that interprets the order of Pulumi's calls. For one resource, the engine makes these:
+ * Pulumi tells a dynamic provider neither which resource a call is about, nor why it deletes one. This file is the only
+ * place that infers both from the order of the calls. For one resource, the engine makes these:
  *
  *   create                  check without state, create
  *   update                  check with state, diff, update
@@ -9,6 +10,8 @@
  *   ... with a dependency   diff with unknown inputs, delete, check without state, create
  *   removal                 delete, after all creates
  *   refresh                 read, diff
+ *
+ * A *state entry* is one record in Pulumi's state. A resource has two while it is being replaced, or after that has failed.
  */
 import type { Origin } from "../contracts/origin";
 import type { SecretTarget } from "../kubernetes/target";
@@ -20,7 +23,7 @@ import type { BucketRecordInput } from "./store-records";
 
 /** The inputs that only `check` receives. They are never stored, so changing them causes no diff. */
 export interface Options {
-  /** Names the resource in the store's record. */
+  /** The project, stack and name of the resource, which the store's ownership record shows to people. */
   readonly origin?: Origin;
   /** The program marked the name as secret. */
   readonly nameIsSecret?: boolean;
@@ -30,20 +33,20 @@ export interface Options {
   readonly workloadSecret?: WorkloadSecret;
   /** The class of an access, if the program has only its name. */
   readonly __liveClass?: LiveClass;
-  /** The store and the owners of an access's bucket, which `--target` may skip. */
+  /** The store and the owners of an access's bucket. The program passes them, because `--target` may skip the bucket. */
   readonly bucketRecord?: BucketRecordInput;
   /** The settings that another resource of the program may declare for the same bucket. */
   readonly sharedSettings?: readonly string[];
 }
 
 /** What the calls of this run have shown about one resource. */
-export type History<Inputs = unknown, Outputs = Inputs> = Readonly<Entry<Inputs, Outputs>>;
+export type History<Inputs = unknown, Outputs = Inputs> = Readonly<MutableHistory<Inputs, Outputs>>;
 
-interface Entry<Inputs = unknown, Outputs = Inputs> {
+interface MutableHistory<Inputs = unknown, Outputs = Inputs> {
   readonly type: string;
-  /** In the program, once it is declared. */
+  /** The resource's ID in the program. Until a `check` has shown that, it is the ID in the state. */
   id: ResourceId;
-  /** Known once it is declared. */
+  /** False for a resource of the plugin. Absent until a `check` has seen the resource. */
   isDynamic?: boolean;
   /**
    * - `undeclared`: no call has shown it in the program.
@@ -54,7 +57,7 @@ interface Entry<Inputs = unknown, Outputs = Inputs> {
    */
   phase: "undeclared" | "kept" | "condemned" | "new" | "created";
   options: Options;
-  /** The state entry that was checked or condemned. `--replace` hides it. */
+  /** The state entry that was checked or condemned. Absent under `--replace`, which never passes the entry to `check`. */
   entry?: Identity | undefined;
   /** The program's inputs. */
   inputs?: Inputs;
@@ -75,7 +78,7 @@ export interface DiffStep<Inputs = unknown, Outputs = Inputs> {
 }
 
 export interface DeleteStep<Inputs = unknown, Outputs = Inputs> {
-  /** Unless the entry is removed or unknown, this is the history of its successor. */
+  /** If the entry is being replaced, this history also describes the resource that replaces it. */
   readonly history: History<Inputs, Outputs>;
   /**
    * - `removed`: nothing takes its place.
@@ -86,7 +89,10 @@ export interface DeleteStep<Inputs = unknown, Outputs = Inputs> {
   readonly removal: "removed" | "deleteFirst" | "superseded" | "unknown";
   /** The order that `diff` has planned for this entry. The option `deleteBeforeReplace` can override it. */
   readonly planned: "createFirst" | "deleteFirst" | undefined;
-  /** A flag or an option replaces it, although `diff` has planned nothing. `--replace` covers all entries of a resource. */
+  /**
+   * A flag or an option replaces the entry, although `diff` has planned nothing. Under `--replace`, this is also true for an
+   * entry that an earlier, failed update has left behind.
+   */
   readonly isForced: boolean;
 }
 
@@ -95,19 +101,24 @@ export function isDeclared({ phase }: History): boolean {
   return phase !== "undeclared" && phase !== "condemned";
 }
 
-/** True if the last `check` had no state. */
+/** True if the last `check` had no state, so this run creates or replaces the resource. */
 export function isNew({ phase }: History): boolean {
   return phase === "new" || phase === "created";
 }
 
 /** Receives the calls of one run, and tells each what step it is in. */
 export class Steps {
-  /** By the ID in the program, by state entry and by lineage. */
-  readonly #histories = new Map<string, Entry>();
-  /** The declared ones again, by `isDynamic` and the same keys, because the plugin and the package can both use a key. */
-  readonly #declared = new Map([true, false].map((isDynamic) => [isDynamic, new Map<string, Entry>()]));
+  /** Each history has several keys: the resource's ID in the program, its state entries, and the lineage of an access. */
+  readonly #histories = new Map<string, MutableHistory>();
+  /**
+   * The declared histories under the same keys, in one map for dynamic resources and one for the plugin's. A program
+   * can have one of each with the same key, and they would overwrite each other in `#histories`.
+   */
+  readonly #declared = new Map(
+    [true, false].map((isDynamic) => [isDynamic, new Map<string, MutableHistory>()]),
+  );
 
-  /** Call before a `check`. @param stored Absent if it has no state. */
+  /** Call before a `check`. @param stored The inputs in the state, if the engine has passed any. */
   check<Inputs, Outputs>(
     [identity, inputs]: Call<Inputs>,
     stored: Call<Inputs> | undefined,
@@ -115,7 +126,8 @@ export class Steps {
   ): History<Inputs, Outputs> {
     const { id, isDynamic } = identity;
     const found = stored === undefined ? this.#get(identity, id) : this.#find(stored[0]);
-    // After a rename, another resource of the program can have the same stored name.
+    // A renamed resource keeps its old name in the state, and a new resource can take that name. So a history that another
+    // resource of the program has already declared is not reused.
     const isOwn = found?.id === id && found.isDynamic === isDynamic;
     const history = found !== undefined && (!isDeclared(found) || isOwn) ? found : start(identity);
     Object.assign(history, { id, isDynamic, inputs, options, phase: stored === undefined ? "new" : "kept" });
@@ -127,7 +139,7 @@ export class Steps {
     return history as History<Inputs, Outputs>;
   }
 
-  /** Call with the result of a `check`, which the later calls receive. */
+  /** Call with the result of a `check`. Later calls receive those inputs, so the history is also indexed by them. */
   checked(history: History, [identity, inputs]: Call): void {
     if (history.phase === "kept") Object.assign(history, { checked: inputs });
     this.#index(identity, history);
@@ -135,12 +147,12 @@ export class Steps {
 
   /** Call before a `diff`. */
   diff<Inputs, Outputs>(entry: Identity, [identity, news]: Call<Inputs>): DiffStep<Inputs, Outputs> {
-    // Only the program's resource is diffed with the result of a `check`.
+    // If a `check` of this run has returned the new inputs, the engine is comparing the program with the state.
     const checked = this.#get(identity, entryKey(identity));
     if (checked !== undefined && isDeclared(checked))
       return { history: this.#index(entry, checked) as History<Inputs, Outputs>, reason: "program" };
     const history = this.of<Inputs, Outputs>(entry);
-    // A refresh passes the stored inputs, which are never unknown.
+    // Without a `check`, the caller is a refresh or the replacement of a dependency. Only the latter passes unknown inputs.
     if (!containsUnknown(news)) return { history, reason: "refresh" };
     if (!this.#histories.has(entry.id)) this.#histories.set(entry.id, history);
     return { history, reason: "dependency" };
@@ -163,7 +175,8 @@ export class Steps {
   /** Call before a `create`. */
   create<Inputs, Outputs>(identity: Identity): History<Inputs, Outputs> {
     const found = this.of(identity);
-    // After a rename, two resources can have the same stored ID and name at different drivers.
+    // After a rename, another resource can have the same stored ID and name at a different driver. If the history found is
+    // not waiting for a create, it is that resource's, so the ID in the program decides.
     const history = found.phase === "new" ? found : (this.#get(identity, identity.id) ?? found);
     return Object.assign(history, { phase: "created" }) as History<Inputs, Outputs>;
   }
@@ -173,22 +186,27 @@ export class Steps {
     const history = this.of<Inputs, Outputs>(identity);
     const { phase, plan, entry = identity } = history;
     const isEarly = phase === "condemned" || phase === "new";
-    // A failed update leaves a replaced entry beside its successor. This run's plan is not about that entry.
+    // A failed update can leave a replaced entry beside its successor, and both share this history. The plan of this run's
+    // `diff` is about the successor, so it does not apply to the older entry.
     const isPlanned = isEarly || entryKey(entry) === entryKey(identity);
     const planned = isPlanned ? plan?.order : undefined;
     const isForced = isPlanned && plan === undefined && isNew(history);
     if (phase !== "undeclared")
       return { history, removal: isEarly ? "deleteFirst" : "superseded", planned, isForced };
-    // Removals follow all creates, so an earlier delete is part of a replacement. After an alias, `--replace` checks
-    // the new name and deletes the old one. It can also give an access a new lineage under the same name.
-    const sameName = this.#get(identity, identity.id);
-    const mayBeReplaced =
-      this.all(identity.type).some((other) => other.phase === "new") ||
-      (sameName !== undefined && isNew(sameName) && sameName.entry === undefined);
-    return { history, removal: mayBeReplaced ? "unknown" : "removed", planned, isForced };
+    return { history, removal: this.#mayBeReplaced(identity) ? "unknown" : "removed", planned, isForced };
   }
 
-  /** The history of checked inputs or of a state entry. */
+  /** True if an entry that no call has connected to the program may still be deleted for a forced replacement. */
+  #mayBeReplaced(identity: Identity): boolean {
+    // The engine deletes removed entries after all creates. While a create is pending, this delete may belong to it: for a
+    // renamed resource, `--replace` checks the new name and deletes the entry with the old one.
+    if (this.all(identity.type).some((other) => other.phase === "new")) return true;
+    // `--replace` can also give an access a new lineage. Only the name then connects the old entry to the new resource.
+    const sameName = this.#get(identity, identity.id);
+    return sameName !== undefined && isNew(sameName) && sameName.entry === undefined;
+  }
+
+  /** The history of the resource with these checked inputs or this state entry. Starts one if the run has none. */
   of<Inputs = unknown, Outputs = Inputs>(identity: Identity): History<Inputs, Outputs> {
     const history = this.#find(identity) ?? this.#index(identity, start(identity));
     return history as History<Inputs, Outputs>;
@@ -201,14 +219,18 @@ export class Steps {
     return type === undefined ? all : all.filter((history) => history.type === type);
   }
 
-  /** Connects a state entry to the ID that it has in the program. Only the plugin learns that ID, from the URN. */
+  /**
+   * Connects a state entry to the ID that it has in the program. Only the plugin can call this, because it receives
+   * URNs.
+   */
   followAlias(identity: Identity, id: ResourceId): void {
     const history = this.#get(identity, id);
     if (history !== undefined && isNew(history) && history.entry === undefined)
       this.#index(identity, history);
   }
 
-  #find(identity: Identity): Entry | undefined {
+  /** Tries the keys in order, but prefers a history that a call has connected to the program. */
+  #find(identity: Identity): MutableHistory | undefined {
     const found = keysOf(identity).map((key) => this.#get(identity, key));
     // Without a lineage, match by name, unless that resource was checked against a different state entry.
     const named = identity.lineage === undefined ? this.#get(identity, identity.id) : undefined;
@@ -218,23 +240,26 @@ export class Steps {
     );
   }
 
-  #index(identity: Identity, history: Entry): Entry {
+  #index(identity: Identity, history: MutableHistory): MutableHistory {
     for (const key of keysOf(identity)) this.#set(key, history);
     return history;
   }
 
-  /** An alias can move a state entry between the package and the plugin, so the other's history is the fallback. */
-  #get({ isDynamic }: Identity, key: string): Entry | undefined {
+  /**
+   * Prefers a history of the caller's own kind. It falls back to any, because an alias can move an entry to or from the
+   * plugin.
+   */
+  #get({ isDynamic }: Identity, key: string): MutableHistory | undefined {
     return this.#declared.get(isDynamic)?.get(key) ?? this.#histories.get(key);
   }
 
-  #set(key: string, history: Entry): void {
+  #set(key: string, history: MutableHistory): void {
     this.#histories.set(key, history);
     if (history.isDynamic !== undefined) this.#declared.get(history.isDynamic)?.set(key, history);
   }
 }
 
-function start({ type, id }: Identity): Entry {
+function start({ type, id }: Identity): MutableHistory {
   return { type, id, phase: "undeclared", options: {} };
 }
 
@@ -242,7 +267,10 @@ function entryKey({ id, name }: Identity): string {
   return canonical([id, name]);
 }
 
-/** Most specific first. In a preview, the unknown lineages of different accesses would be equal. */
+/**
+ * The keys under which a call's history is stored, most specific first. A lineage that is unknown in a preview is left out,
+ * because it would be equal for different accesses.
+ */
 function keysOf(identity: Identity): string[] {
   const { type, lineage = [] } = identity;
   return [

@@ -1,3 +1,4 @@
+// The grant and the revoke of a bucket's own account. Only the contract cosi-2020-02 gives a bucket one.
 import { requireRevoked } from "../../keys/not-found";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
@@ -78,7 +79,7 @@ async function sendGrant(
   return reply;
 }
 
-/** GRPC-056: each attempt may have created a key. */
+/** GRPC-056: some drivers issue a new key for every attempt, and the state has only the key of the last one. */
 export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
   ctx.log.warn(
     "bucket",

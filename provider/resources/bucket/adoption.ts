@@ -15,7 +15,7 @@ import { explanationOf } from "./missing-bucket";
 import type { BucketInputs, CheckedInputs } from "./state";
 import { targetOf } from "./target";
 
-/** An adoption needs no store, so it does not wait long for one. */
+/** An adoption succeeds with a warning if the store does not respond, so its lookup does not wait long. */
 const lookupLimitSeconds = 20;
 
 export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInputs): void {
@@ -49,16 +49,19 @@ export async function requireExisting(
   } catch (error) {
     if (hasCode(error, status.UNIMPLEMENTED)) return;
     if (!hasCode(error, status.NOT_FOUND)) {
-      // For example, the driver may not read the tags of another account's bucket.
+      // A failed lookup does not prove that the bucket is missing: the driver may lack the right to read its tags.
       ctx.log.warn("bucket", bucketId, `it is adopted without verifying that it exists. ${errorText(error)}`);
     } else if (!ctx.records.all().some(({ nextName }) => nextName === bucketId)) {
-      // Otherwise another resource of the program is about to create it.
+      // The bucket is missing, and no other resource of the program is about to create it.
       throw notFound(inputs, bucketId, error);
     }
   }
 }
 
-/** Records this stack as the bucket's owner in the store. The state says so only after this has succeeded. */
+/**
+ * Records this stack as the bucket's owner in the store. The state gets `takeOwnershipFrom` only after this has
+ * succeeded.
+ */
 export async function takeOwnership(
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -17,7 +17,8 @@ import { targetOf } from "./target";
 export async function aliasesOf(ctx: RunContext, bucket: BucketOutputs, bucketId: string): Promise<string[]> {
   const { driver, existingBucketId } = bucket;
   const { product } = ctx.drivers.of(driver.seed);
-  // Two resources have one bucket under different names only if one of them has adopted it.
+  // Only Garage has aliases. If the kind of store is unknown, the call is made only when some resource adopts a bucket,
+  // because two resources cannot otherwise have one bucket under different names.
   const mayBeShared = existingBucketId !== undefined || ctx.buckets.hasAdopted;
   const mayMatter = product === undefined ? mayBeShared : product === "Garage";
   if (!mayMatter || !isBundledS3Driver(driver) || storeScope.getStore()?.isGone === true) return [];
@@ -25,7 +26,7 @@ export async function aliasesOf(ctx: RunContext, bucket: BucketOutputs, bucketId
     const client = extensionClient(connect(ctx, driver), targetOf(ctx, bucket, bucketId));
     return (await client.listBucketAliases({ bucketId })).aliases;
   } catch (error) {
-    // An older driver has no such call.
+    // An older driver has no such call, so only the bucket's own ID can be compared.
     if (hasCode(error, status.UNIMPLEMENTED)) return [];
     throw error;
   }

@@ -22,7 +22,7 @@ import { warnOfLostRecord } from "./lost-record";
 import { recordPolicy } from "./recorded-policy";
 import { isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
-/** Guards the calls of a bucket or deployment with its record. */
+/** Makes every driver call of a bucket or database state which store and which owner it expects. */
 export function bucketGuard(ctx: RunContext) {
   return new OperationGuard(ctx, expectation);
 }
@@ -36,18 +36,19 @@ export async function updateInStore(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-  apply: (current: BucketOutputs) => Promise<{ outs?: BucketOutputs }>,
+  apply: (ctx: RunContext, current: BucketOutputs, news: BucketInputs) => Promise<{ outs?: BucketOutputs }>,
 ): Promise<{ outs?: BucketOutputs }> {
   if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
   const { __policyUnrecorded: wasUnrecorded = false, ...current } = afterMove(olds, news);
   const { driver, deletionPolicy = "Retain" } = news;
-  // The policy comes first, because a later step can fail and still store the new policy in the state.
+  // A later step can fail and still store the new policy in the state. The store's record is written first, so that it
+  // agrees.
   const isDue = wasUnrecorded || deletionPolicy !== olds.deletionPolicy;
   const outcome = isDue ? await recordPolicy(ctx, { ...olds, driver }, deletionPolicy) : undefined;
-  if (outcome !== "unrecorded") return apply(current);
+  if (outcome !== "unrecorded") return apply(ctx, current, news);
   // The store still says `Delete`, so an older state could delete the data. The mark makes the next update try again.
   const mark = { __policyUnrecorded: true };
-  const { outs } = await apply(current).catch((error: unknown) => {
+  const { outs } = await apply(ctx, current, news).catch((error: unknown) => {
     throw withProperties(error, (properties) => ({ ...properties, ...mark }));
   });
   return outs === undefined ? {} : { outs: { ...outs, ...mark } };
@@ -59,7 +60,7 @@ export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undef
   else if (olds !== undefined) warnOfLostRecord(ctx, olds);
 }
 
-/** Publishes the record of a bucket for the grants of its accesses. */
+/** Tells the bucket's accesses in this run which store and owners their grants must expect. */
 export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
   const { store, buckets } = expectation(bucket, undefined);
   const record = { store, ownership: buckets[0]?.[1] };
@@ -67,7 +68,10 @@ export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: Buck
   return record;
 }
 
-/** Publishes the result of a create or update, and adds its owners to the outputs. See `bucketRecordInput`. */
+/**
+ * Calls `publish` after a create or update. The owners also go into the outputs, for a run in which `--target` skips
+ * the bucket.
+ */
 export function published<Result extends { outs?: BucketOutputs }>(
   ctx: RunContext,
   result: Result,
@@ -75,7 +79,7 @@ export function published<Result extends { outs?: BucketOutputs }>(
 ): Result {
   if (result.outs === undefined) return result;
   const { store, ownership } = publish(ctx, plain(result.outs) as BucketOutputs, news);
-  // A driver that reports no store records no owner either.
+  // Only a driver that reports its store records an owner, so any other bucket gets no `__ownership`.
   return store && ownership ? { ...result, outs: { ...result.outs, __ownership: ownership } } : result;
 }
 
@@ -83,33 +87,47 @@ function isMissing(): boolean {
   return storeScope.getStore()?.presence === "missing";
 }
 
+/** @param olds Absent in a create. @param news Absent in a refresh and in a delete. */
 function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undefined): Expectation {
   // With cosi-2020-02, the resource also has an account, even if it adopts its bucket.
   const account = ownershipOf(olds, news, (bucket) => !isOwned(bucket) || hasUniqueName(bucket));
-  const bucketId = olds?.bucketId ?? null;
-  // The transfer itself names the owner that it expects.
-  const isTransfer =
-    news?.takeOwnershipFrom !== undefined && news.takeOwnershipFrom !== olds?.takeOwnershipFrom;
+  const terms = { account, ...recordTerms(olds, news) };
+  if (olds === undefined) return { ...terms, store: undefined, buckets: [], created: undefined };
+  // During a transfer the bucket still has its former owner, so the guard must not expect ours. The transfer checks
+  // that owner.
+  const ownership = isOwned(olds) && !isTransfer(olds, news) ? account : undefined;
   return {
-    store: olds === undefined || followsDriver(olds, news) ? undefined : storeOf(olds),
-    buckets:
-      olds === undefined || bucketId === null
-        ? []
-        : [[bucketId, isOwned(olds) && !isTransfer ? account : undefined]],
-    account,
-    created: olds !== undefined && isOwned(olds) ? "bucket" : undefined,
-    policy: bucketId === null || isTransfer ? news && (news.deletionPolicy ?? "Retain") : undefined,
-    // The revert of a transfer in place is an update, which deletes nothing.
-    protectData: (bucketId === null || news === undefined) && (news ?? olds)?.protectData !== false,
-    ...(olds !== undefined && news === undefined && { keepsObjects: !deletesContents(olds) }),
+    ...terms,
+    store: followsDriver(olds, news) ? undefined : storeOf(olds),
+    buckets: olds.bucketId === null ? [] : [[olds.bucketId, ownership]],
+    created: isOwned(olds) ? "bucket" : undefined,
+    ...(news === undefined && { keepsObjects: !deletesContents(olds) }),
   };
+}
+
+/** The deletion policy that a create or a transfer writes to the store's record, and whether `protectData` applies to it. */
+function recordTerms(olds: BucketOutputs | undefined, news: BucketInputs | undefined) {
+  const isCreate = (olds?.bucketId ?? null) === null;
+  return {
+    policy: isCreate || isTransfer(olds, news) ? news && (news.deletionPolicy ?? "Retain") : undefined,
+    // With `protectData`, the driver marks data that is older than its resource, so that a revert cannot delete it. A
+    // transfer in an update needs no mark: its revert is another update, which deletes nothing.
+    protectData: (isCreate || news === undefined) && (news ?? olds)?.protectData !== false,
+  };
+}
+
+function isTransfer(olds: BucketOutputs | undefined, news: BucketInputs | undefined): boolean {
+  return news?.takeOwnershipFrom !== undefined && news.takeOwnershipFrom !== olds?.takeOwnershipFrom;
 }
 
 function deletesContents(olds: BucketOutputs): boolean {
   return contractTerms(olds.driver).object === "bucket" ? emptiesOnDelete(olds) : dropsOnDelete(olds);
 }
 
-/** An adopted bucket cannot prove a move. If the update writes nothing to it, it follows its Driver's new settings. */
+/**
+ * True if a bucket follows its Driver to a new store without a check. An adopted bucket has no ownership record that could
+ * prove the move, so it is exempt as long as the update writes nothing to it.
+ */
 function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boolean {
   if (news === undefined || storeOf(olds) === undefined || isOwned(olds) || hasAccount(olds)) return false;
   const writes = olds.settings ?? olds.__managedSettings ?? news.settings ?? news.takeOwnershipFrom;

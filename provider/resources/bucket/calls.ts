@@ -1,3 +1,4 @@
+// The driver calls that create and delete a bucket or database, and what their failures mean for the state.
 import { status } from "@grpc/grpc-js";
 import type {
   CallTarget,
@@ -60,9 +61,10 @@ export async function createBucket(
   try {
     reply = await sendCreate(ctx, inputs, options);
   } catch (error) {
-    const unknown = earlierAttempt || outcomeIsUnknown(error);
-    if (hasCode(error, status.ALREADY_EXISTS)) return handleAlreadyExists(ctx, inputs, unknown, error);
-    if (!unknown) throw error;
+    const mayExist = earlierAttempt || outcomeIsUnknown(error);
+    if (hasCode(error, status.ALREADY_EXISTS))
+      return handleAlreadyExists(ctx, inputs, error, { mayBeOurs: mayExist });
+    if (!mayExist) throw error;
     throw failedBucket(
       inputs,
       null,
@@ -94,6 +96,7 @@ export async function createBucket(
   );
 }
 
+/** Sends `DriverCreateBucket`, or the create call of another contract. */
 async function sendCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -105,7 +108,7 @@ async function sendCreate(
     ...targetOf(ctx, inputs, name, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
   };
-  // Some stores can enable object lock only at creation.
+  // Some stores can enable object lock only at creation, so this one setting is also sent as a parameter.
   const lock = inputs.settings?.objectLock && { objectLock: "true" };
   const request = {
     name,
@@ -123,7 +126,7 @@ async function sendCreate(
   }
 }
 
-/** GRPC-079: this create call also issues credentials. */
+/** GRPC-079: with cosi-2020-02, a create also issues credentials, which a lost response leaves valid and untracked. */
 function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
   ctx.log.warn(
     "bucket",
@@ -133,21 +136,25 @@ function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): vo
 }
 
 /**
- * A unique name can only exist because of our own earlier attempt (GRPC-039). Any other name may belong to someone
- * else, and is adopted only on request (GRPC-036).
+ * Decides whether a bucket that already exists becomes this resource's. A generated name can only exist because of our
+ * own earlier attempt (GRPC-039). An explicit name may belong to someone else, and is adopted only on request (GRPC-036).
+ *
+ * @param mayBeOurs An attempt whose response was lost may have created the bucket.
  */
 function handleAlreadyExists(
   ctx: RunContext,
   inputs: CheckedInputs,
-  unknown: boolean,
   error: Error,
+  { mayBeOurs }: { mayBeOurs: boolean },
 ): KnownBucket {
   const { name, nameAsId = false, deletionPolicy } = inputs;
-  if (hasAccount(inputs)) throw lostCredentialsError(inputs, unknown, error);
+  if (hasAccount(inputs)) throw lostCredentialsError(inputs, error, { mayBeOurs });
   const isUnique = hasUniqueName(inputs);
   const adopted = !isUnique;
-  if (isUnique ? unknown || nameAsId : nameAsId && deletionPolicy !== "Delete") {
-    const text = unknown ? "it already exists, from an attempt whose response was lost" : "it already exists";
+  if (isUnique ? mayBeOurs || nameAsId : nameAsId && deletionPolicy !== "Delete") {
+    const text = mayBeOurs
+      ? "it already exists, from an attempt whose response was lost"
+      : "it already exists";
     const taken = nameAsId ? `${text}; nameAsId adopts it by name` : text;
     ctx.log.warn(
       contractTerms(inputs.driver).object,
@@ -156,21 +163,28 @@ function handleAlreadyExists(
     );
     return { bucketId: name, bucketInfo: defaultBucketInfo(inputs), adopted };
   }
-  const origin = unknown
+  const origin = mayBeOurs
     ? `The ${contractTerms(inputs.driver).object} may come from an attempt whose response was lost. `
     : "";
   const conflict = new CosiError(
     "BucketAlreadyExists",
-    `${errorDetail(error)} ${origin}${adoptionAdvice(ctx, inputs, isUnique)}`.trimEnd(),
+    `${errorDetail(error)} ${origin}${adoptionAdvice(ctx, inputs)}`.trimEnd(),
     { cause: error },
   );
-  throw unknown ? failedBucket(inputs, null, conflict.message, error) : conflict;
+  throw mayBeOurs ? failedBucket(inputs, null, conflict.message, error) : conflict;
 }
 
-/** K02-111: only the response that created a bucket contains its credentials. */
-function lostCredentialsError(inputs: CheckedInputs, unknown: boolean, error: Error): Error {
+/**
+ * K02-111: with cosi-2020-02, only the response that created a bucket has its credentials, so an existing one is
+ * useless.
+ */
+function lostCredentialsError(
+  inputs: CheckedInputs,
+  error: Error,
+  { mayBeOurs }: { mayBeOurs: boolean },
+): Error {
   const { name, deletionPolicy } = inputs;
-  if (!unknown) {
+  if (!mayBeOurs) {
     return new CosiError(
       "BucketAlreadyExists",
       `${errorDetail(error)} It cannot be adopted, because only the original create call returns its credentials.`,
@@ -195,25 +209,26 @@ function lostCredentialsError(inputs: CheckedInputs, unknown: boolean, error: Er
   );
 }
 
-/** Components have no `nameAsId` input. */
-function adoptionAdvice(
-  ctx: RunContext,
-  { nameAsId = false, objects, parent, driver }: CheckedInputs,
-  isUnique: boolean,
-): string {
+/** How to adopt the bucket that already exists. Empty for a component, because it has no `nameAsId` input. */
+function adoptionAdvice(ctx: RunContext, inputs: CheckedInputs): string {
+  const { nameAsId = false, objects, parent, driver } = inputs;
   if (objects !== undefined) return "";
   if (!nameAsId && servesExtension(ctx, driver))
     return contractTerms(driver).object === "bucket"
       ? "To own an adopted bucket, also set takeOwnershipFrom."
       : "";
   if (isAppBucketUrn(parent) || isAppDatabaseUrn(parent)) return "";
-  if (isUnique) return "If an interrupted update created it, set nameAsId to true.";
+  if (hasUniqueName(inputs)) return "If an interrupted update created it, set nameAsId to true.";
   return nameAsId
     ? `nameAsId adopts it only with deletionPolicy "Retain", because it may belong to someone else.`
     : `To adopt it by name, set nameAsId to true and deletionPolicy to "Retain".`;
 }
 
-/** Repeats an unconfirmed create call to get the id. Returns `null` if no bucket was created. */
+/**
+ * A delete needs the bucket's ID, which an unconfirmed create has not returned. Repeats that create to get it.
+ *
+ * @returns `null` if there is no bucket of ours to delete.
+ */
 export async function recoverBucket(
   ctx: RunContext,
   outputs: BucketOutputs,
@@ -227,13 +242,13 @@ export async function recoverBucket(
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
     const { object } = contractTerms(outputs.driver);
-    // The bundled drivers return a bucket that an earlier attempt created, so this one has another origin.
+    // A bundled driver returns OK for a bucket that our earlier attempt created. ALREADY_EXISTS means that it is not ours.
     if (isAlreadyExists(cause) && servesExtension(ctx, outputs.driver)) {
       const text = `its creation was never confirmed, and the ${object} of that name is not recorded as this resource's. It was not deleted.`;
       ctx.log.warn(object, outputs.name, text);
       return null;
     }
-    // A failed create advises `pulumi up`, but this create is part of a removal, and the command may be a destroy.
+    // The create's own error advises `pulumi up`. The user may be running `destroy`, so only its cause is quoted.
     const detail = isAlreadyExists(cause)
       ? errorDetail(error)
       : `${errorDetail(cause ?? error)} Then repeat the command.`;
@@ -251,7 +266,7 @@ interface RecoveredBucket {
   readonly issued?: IssuedCredential | undefined;
 }
 
-/** K02-097: if the driver returns no id, a unique name can serve as one. */
+/** K02-097: with cosi-2020-02, ALREADY_EXISTS returns no ID. The name serves as one if nobody else can have used it. */
 async function recoverByName(
   ctx: RunContext,
   outputs: BucketOutputs,
@@ -287,19 +302,24 @@ export async function deleteBucket(
     inProgressTimeoutSeconds: deleteTimeoutSeconds,
   };
   await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
-    deleteAtDriver(ctx, driver, name, request, target, outputs.plainEndpoint),
+    deleteAtDriver(ctx, driver, name, request, target, outputs),
   );
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
 
-/** Deletes a bucket that another stack may have created. @param name The name used in messages. */
+/**
+ * Sends `DriverDeleteBucket`, or the delete call of another contract. It needs no state entry, because the last access of
+ * a bucket can also delete that bucket.
+ *
+ * @param name The name used in messages.
+ */
 export async function deleteAtDriver(
   ctx: RunContext,
   driver: DriverReference,
   name: string,
   request: DeleteBucketRequest,
   options: Omit<CallTarget, "bucket" | "driverName">,
-  plainEndpoint = false,
+  { plainEndpoint = false }: Pick<BucketOutputs, "plainEndpoint"> = {},
 ): Promise<void> {
   const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };

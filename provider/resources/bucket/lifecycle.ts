@@ -1,3 +1,4 @@
+// Create, update and read of a bucket or database, with its Kubernetes objects. `calls.ts` has the driver calls.
 import type * as pulumi from "@pulumi/pulumi";
 import type { ContractTerms } from "../../contracts/contract";
 import { propertyName, contractTerms } from "../../contracts/registry";
@@ -38,10 +39,10 @@ import { refreshed } from "../../kubernetes/recorded";
 export async function create(
   ctx: RunContext,
   inputs: BucketInputs,
-): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
+): Promise<{ id: string; outs: BucketOutputs }> {
   ctx.records.beginCreate(inputs);
   const known = checked(ctx, inputs);
-  return { id: known.name, outs: outputsOf(known, await provision(ctx, known, false)) };
+  return { id: known.name, outs: outputsOf(known, await provision(ctx, known, { earlierAttempt: false })) };
 }
 
 /** Completes a failed create, or applies in-place changes and restores the Kubernetes objects. */
@@ -49,10 +50,12 @@ export async function update(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-): Promise<pulumi.dynamic.UpdateResult<BucketOutputs>> {
+): Promise<{ outs: BucketOutputs }> {
   const known = checked(ctx, news);
   if (olds.bucketId === null)
-    return { outs: outputsOf(known, await provision(ctx, known, olds.nothingMade !== true)) };
+    return {
+      outs: outputsOf(known, await provision(ctx, known, { earlierAttempt: olds.nothingMade !== true })),
+    };
   const { bucketId, bucketInfo, adopted, issued = null } = olds;
   rememberAccount(ctx, olds);
   const created = { bucketId, bucketInfo, adopted, issued };
@@ -81,7 +84,10 @@ export async function update(
   return { outs: outputsOf(known, created) };
 }
 
-/** The state keeps the old parameters until the driver accepts the new ones. */
+/**
+ * The new inputs with the stored parameters. If an update fails before the driver has the new ones, the retry must see
+ * a change.
+ */
 function withParametersOf(
   { parameters = {}, secretParameters }: BucketOutputs,
   inputs: CheckedInputs,
@@ -93,7 +99,7 @@ function markUnconfirmed(properties: Readonly<Record<string, unknown>>): Readonl
   return { ...properties, parametersUnsettled: true };
 }
 
-/** Repeats the create call with changed parameters. */
+/** Sends changed parameters by repeating the create call, because COSI has no call that updates a bucket. */
 async function resend(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -142,7 +148,7 @@ export async function read(
     ...(props.parametersUnsettled === true ? { parametersUnsettled: true } : {}),
     ...(props.notReady === true ? { notReady: true } : {}),
   };
-  // These two are stored but never compared. A refresh must return them too.
+  // `plainEndpoint` and `secretSettings` are inputs too, although `diff` ignores them. A refresh must not drop them.
   return refreshed(id, outputs, [...inputKeys, "plainEndpoint", "secretSettings"]);
 }
 
@@ -151,10 +157,18 @@ function keepAccount(ctx: RunContext, inputs: CheckedInputs, created: KnownBucke
   if (account !== undefined) ctx.accounts.keep(account);
 }
 
-/** Creates the bucket and updates its Kubernetes objects. @param retried The state records an earlier attempt. */
-async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolean): Promise<KnownBucket> {
+/**
+ * Creates or adopts the bucket, and updates its Kubernetes objects.
+ *
+ * @param earlierAttempt The state has an entry whose create may have succeeded.
+ */
+async function provision(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  { earlierAttempt }: { earlierAttempt: boolean },
+): Promise<KnownBucket> {
   const { existingBucketId, takeOwnershipFrom } = inputs;
-  // With its own account, the grant verifies the bucket.
+  // With cosi-2020-02, adopting a bucket grants an account. That grant fails for a missing bucket, so no lookup is needed.
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
     await (takeOwnershipFrom === undefined
       ? requireExisting(ctx, inputs, existingBucketId)
@@ -162,21 +176,15 @@ async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolea
   }
   const lifecycle = lifecycleOf(ctx, inputs, { overwritesPolicy: true });
   const before = await lifecycle?.beforeCreate();
-  if (before?.blocked !== undefined) {
-    const { existingBucketId: bucketId } = inputs;
-    const bucketInfo = defaultBucketInfo(inputs);
-    const isTaken = bucketId !== undefined && !hasAccount(inputs);
-    const known = isTaken ? { bucketId, bucketInfo, adopted: false } : null;
-    const blocked = failedBucket(inputs, known, before.blocked);
-    // Without a pending-operation annotation, no call was sent.
-    throw hasAccount(inputs) && !before.earlierAttempt ? withNothingCreated(blocked) : blocked;
-  }
-  // Recorded before the call, because a failed call may still create the bucket.
+  if (before?.blocked !== undefined) throw blockedCreate(inputs, before.blocked, before);
+  // Even a failed call may create the bucket, so other resources of this run must know of the request before it is sent.
   const resource = identifyBucket(inputs).id;
   if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
   ctx.objectUsage.use(inputs.objects);
-  const created = await adoptOrCreate(ctx, inputs, retried || before?.earlierAttempt === true, lifecycle);
+  const created = await adoptOrCreate(ctx, inputs, lifecycle, {
+    earlierAttempt: earlierAttempt || before?.earlierAttempt === true,
+  });
   const { name, driver } = inputs;
   const { object, objectId } = contractTerms(driver);
   const field = inputs.existingBucketId === undefined ? objectId : propertyName(driver, "existingBucketId");
@@ -190,11 +198,27 @@ async function provision(ctx: RunContext, inputs: CheckedInputs, retried: boolea
   return created;
 }
 
+/** The error for a create that was not sent, but has changed Kubernetes objects that only a later delete can release. */
+function blockedCreate(
+  inputs: CheckedInputs,
+  reason: string,
+  { earlierAttempt }: { earlierAttempt: boolean },
+): FailedResourceError {
+  const { existingBucketId: bucketId } = inputs;
+  const bucketInfo = defaultBucketInfo(inputs);
+  const adopted =
+    bucketId !== undefined && !hasAccount(inputs) ? { bucketId, bucketInfo, adopted: false } : null;
+  const error = failedBucket(inputs, adopted, reason);
+  // Every call is first noted in an annotation. Without one, no earlier run can have issued credentials either.
+  return hasAccount(inputs) && !earlierAttempt ? withNothingCreated(error) : error;
+}
+
+/** Makes the driver call, if one is needed. After a failure that created nothing, it releases the Kubernetes objects. */
 async function adoptOrCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
   lifecycle: BucketLifecycle | undefined,
+  { earlierAttempt }: { earlierAttempt: boolean },
 ): Promise<KnownBucket> {
   const { existingBucketId } = inputs;
   const retrying = lifecycle?.retrying;
@@ -204,7 +228,7 @@ async function adoptOrCreate(
   try {
     if (existingBucketId !== undefined)
       return await grantForBucket(ctx, inputs, existingBucketId, { earlierAttempt, retrying });
-    const secrets = await secretsFor(inputs, earlierAttempt, lifecycle);
+    const secrets = await secretsFor(inputs, lifecycle, { earlierAttempt });
     return await createBucket(ctx, inputs, { earlierAttempt, secrets, retrying });
   } catch (error) {
     const mayExist = error instanceof FailedResourceError;
@@ -224,8 +248,8 @@ async function adoptOrCreate(
 /** @throws FailedResourceError if the secrets cannot be read and an earlier attempt may have created the bucket. */
 async function secretsFor(
   inputs: CheckedInputs,
-  earlierAttempt: boolean,
   lifecycle: BucketLifecycle | undefined,
+  { earlierAttempt }: { earlierAttempt: boolean },
 ): Promise<Secrets | undefined> {
   try {
     return await lifecycle?.driverSecrets("create");
@@ -234,6 +258,11 @@ async function secretsFor(
   }
 }
 
+/**
+ * The steps that update the bucket's Kubernetes objects around a driver call. `undefined` if it has no objects.
+ *
+ * @param overwritesPolicy Writes the program's policy to the objects, even if an administrator has edited it there.
+ */
 export function lifecycleOf(
   ctx: RunContext,
   inputs: CheckedInputs,

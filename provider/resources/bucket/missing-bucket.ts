@@ -27,14 +27,14 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
 }
 
 /**
- * Why the bundled driver has returned NOT_FOUND, if its store has the bucket under another name. Only such a
- * message has advice after a semicolon.
+ * The bundled driver's explanation of a NOT_FOUND for a bucket that its store has under another name. It is recognized by
+ * the advice after a semicolon, which a plain NOT_FOUND lacks.
  */
 export function explanationOf({ details }: DriverError): string | undefined {
   return /^cannot [^:]*: (.*; .*)$/.exec(details.reason)?.[1];
 }
 
-/** Warns once per run, although both the refresh and the diff notice it. */
+/** Warns that the store has lost the bucket. A refresh and a `diff` both call this, and the run prints it once. */
 export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?: string): void {
   const { driver, name } = bucket;
   ctx.log.warn(

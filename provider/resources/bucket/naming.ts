@@ -1,7 +1,10 @@
 import type { BucketInputs, CheckedInputs } from "./state";
 import { generatedName } from "../shared-plan";
 
-/** Changing one of the hashed inputs replaces the bucket. */
+/**
+ * Generates a name. It hashes the inputs whose change replaces the bucket, so that the old and the new bucket can
+ * coexist.
+ */
 export function computeBucketName(inputs: BucketInputs): string {
   const { parent, driver, parameters, protocol, accessMode } = inputs;
   return generatedName(inputs, { parent, driverName: driver.driverName, parameters, protocol, accessMode });
@@ -11,6 +14,6 @@ export function computeBucketName(inputs: BucketInputs): string {
 export function hasUniqueName(inputs: CheckedInputs): boolean {
   const { name, objects } = inputs;
   if (objects !== undefined) return objects.claim !== null && name.includes(objects.claim.uid);
-  // Recomputing is only a fallback for old state: the seed may have changed.
+  // Old state lacks `nameComputed`. Generating the name again is only a fallback, because it fails if the seed has changed.
   return inputs.nameComputed ?? name === computeBucketName(inputs);
 }

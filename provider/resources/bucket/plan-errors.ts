@@ -9,7 +9,7 @@ import { policyInput } from "./retention";
 /** The cause of a replacement that bypasses `diff`. */
 export const byOption = "replacementTrigger, replaceWith or a similar option";
 
-/** OBC-076: COSI cannot update a bucket's parameters. */
+/** OBC-076: the message for a claim whose parameters have changed, which COSI cannot apply to an existing bucket. */
 export function parametersMessage({ name, driver: { driverName }, adopted }: BucketOutputs): string {
   const fix = adopted
     ? "The bucket was adopted, so they are never sent. Revert the change."
@@ -17,7 +17,10 @@ export function parametersMessage({ name, driver: { driverName }, adopted }: Buc
   return `The parameters of bucket ${name} of driver ${driverName} changed, but COSI cannot update a bucket. ${fix}`;
 }
 
-/** GRPC-016: for the name of a retained bucket, a driver returns that bucket or an error. */
+/**
+ * GRPC-016: a replacement cannot get a new bucket under a retained bucket's name. The driver would return the old one,
+ * or fail.
+ */
 export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]): string {
   const { driver, bucketId, objects } = olds;
   const problem = `${replacement(olds, replaces)}. It is retained, so its name is not available.`;
@@ -53,7 +56,8 @@ export function dataProtectedMessage(
     lostClaim === null
       ? "set protectData to false and run pulumi up before this change"
       : "set protectData to false and run pulumi up";
-  // If the resource in `replaceWith` is halfway through its replacement, no update can come before this change.
+  // The other advice needs an earlier update. That is impossible while the resource in `replaceWith` is halfway through its
+  // own replacement, so removing the option is offered too.
   const toAvoid = replaces.some((cause) => [byOption, "replaceWith"].includes(cause))
     ? " To leave it as it is, remove that option."
     : "";
@@ -93,7 +97,8 @@ export function adoptionSteps(bucket: CheckedInputs, field: SettingField): strin
   const name = nameInputOf(parent);
   const adopt = nameComputed === true ? "Add existingBucketId" : `Replace ${name} with existingBucketId`;
   const retain = deletionPolicy === "Delete" ? ', and set deletionPolicy to "Retain"' : "";
-  // An adoption removes neither a setting nor a Deny statement.
+  // One update suffices only to add or change a setting. An adopted resource would not remove one, nor drop a Deny
+  // statement.
   if (retain === "" && field !== "policy" && declaredFields(settings).includes(field))
     return `${adopt}, and run pulumi up.`;
   return `Run pulumi up after each of these steps: (1) ${undoStep(field)}${retain}. (2) ${adopt}. (3) Change ${field} again.`;

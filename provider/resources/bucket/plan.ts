@@ -1,9 +1,37 @@
+// `check` and `diff` of a bucket or database. Neither calls the driver or the cluster, so a preview works without them.
 import * as pulumi from "@pulumi/pulumi";
+import { contractTerms, knownContract, propertyName } from "../../contracts/registry";
+import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
+import { warnOfLongId } from "../../driver/issued-fields";
 import { keepNameFromUid } from "../../kubernetes/identity";
-import { validateTakeOwnership } from "./adoption";
-import { computeBucketName } from "./naming";
+import { ownedAccountOf } from "../../lifecycle/bucket-account";
+import { keepObjects } from "../../lifecycle/objects";
+import { CheckFailures } from "../../pulumi/check-failures";
+import { withSecretParameters } from "../../pulumi/secret-input";
+import type { RunContext } from "../../run/context";
+import { identifyBucket } from "../../run/resource-id";
+import { isNew, type DiffStep } from "../../run/steps";
+import { CosiError } from "../../util/errors";
+import { nameInputOf } from "../../util/type-token";
+import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
+import { fixedParametersChanged, formerName, formerNamesAfter } from "../deployment/identity";
+import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
 import {
-  deletionPolicies,
+  duplicateNameProblem,
+  keepClassCopy,
+  keepClassDriver,
+  keepOwner,
+  keepParent,
+  sameInputs,
+  validateContractChange,
+  warnOfPlainId,
+} from "../shared-plan";
+import { isMoveAccepted } from "../store/store-match";
+import { computeBucketName } from "./naming";
+import { adoptedMessage, parametersMessage } from "./plan-errors";
+import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
+import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
+import {
   inputKeys,
   isOwned,
   ownedBucket,
@@ -11,41 +39,18 @@ import {
   type BucketInputs,
   type BucketOutputs,
 } from "./state";
-import { adoptedMessage, parametersMessage } from "./plan-errors";
-import { ownedAccountOf } from "../../lifecycle/bucket-account";
-import { accessModes, protocols, type AnonymousAccess, type Protocol } from "../../contracts/contract";
-import { contractProblem } from "../../contracts/traits";
-import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
-import {
-  keepClassDriver,
-  validateContractChange,
-  keepClassCopy,
-  keepOwner,
-  keepParent,
-  duplicateNameProblem,
-  warnOfPlainId,
-  revokeNotFoundProblem,
-  sameInputs,
-} from "../shared-plan";
-import { fixedParametersChanged, formerName, formerNamesAfter } from "../deployment/identity";
-import { isOtherDriver, keepIdentity, referenceOutput } from "../driver/driver-reference";
-import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
-import { withSecretParameters } from "../../pulumi/secret-input";
-import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { warnOfLongId } from "../../driver/issued-fields";
-import { keepObjects } from "../../lifecycle/objects";
-import { isMoveAccepted } from "../store/store-match";
-import { takesGrantsAtCreate } from "../model-registry";
-import { nameProblem } from "../../contracts/fields/naming";
-import { parametersProblem } from "../../contracts/fields/limits";
-import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
-import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
-import { identifyBucket } from "../../run/resource-id";
-import { isNew, type DiffStep } from "../../run/steps";
-import { nameInputOf } from "../../util/type-token";
-import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
-import { decideDeletion, deletesData, storedFacts } from "../../deletion/decision";
+import { validateInputs } from "./validate-inputs";
+
+/** One call of `check`. */
+interface Check {
+  /** The inputs in the state. Empty for a create, and in the second `check` of a replacement. */
+  readonly olds: Partial<BucketInputs>;
+  /** The program's inputs. */
+  readonly news: BucketInputs;
+  readonly history: BucketHistory;
+}
+
+type NamedInputs = BucketInputs & { name: string };
 
 /** Validates the inputs, adds defaults and keeps stored values that must not change. */
 export function check(
@@ -56,6 +61,29 @@ export function check(
   resourceKind: string,
 ): pulumi.dynamic.CheckResult<BucketInputs> {
   const failures = new CheckFailures();
+  const unnamed = withStoredValues(ctx, olds, news);
+  ctx.drivers.record(unnamed.driver);
+  const keepsDriver = keepClassDriver(ctx, olds, unnamed, "bucketClassName");
+  unnamed.deletionPolicy ??= "Retain";
+  validateContractChange(failures, olds, unnamed.driver);
+  validateInputs(failures, news, unnamed, resourceKind);
+
+  const former = keepFormerNames(olds, history, unnamed);
+  const inputs = withName(ctx, { olds, news, history }, unnamed, former);
+  // `inputs.name` is still the stored name. If `diff` plans a replacement, the second `check` will choose this one.
+  const nextName =
+    inputs.objects === undefined ? (news.name ?? former ?? computeBucketName(news)) : undefined;
+  ctx.records.declareBucket(history, news, news.deletionPolicy ?? "Retain", nextName);
+  if (olds.name === undefined) validateReplacement(ctx, failures, history, news, inputs);
+  else warnOfClassPolicy(ctx, olds.name, news, inputs, ctx.records.of(history));
+  inputs.onDelete = onDelete(inputs);
+  declareOwnership(ctx, failures, { olds, news, history }, inputs);
+  const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
+  return failures.result(withSecretParameters(checked));
+}
+
+/** The program's inputs, with the stored values that a rename or an edit of the bucket's class must not change. */
+function withStoredValues(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs): BucketInputs {
   const inputs: BucketInputs = {
     ...news,
     driver: keepIdentity(ctx, olds.driver, news.driver),
@@ -66,103 +94,90 @@ export function check(
   const objects = keepObjects(olds.objects, news.objects);
   if (objects !== undefined) inputs.objects = objects;
   keepExisting(olds, inputs);
-  const own = olds.ownDeletionPolicy === true || news.ownDeletionPolicy === true;
+  const hasOwnPolicy = olds.ownDeletionPolicy === true || news.ownDeletionPolicy === true;
   const withAccount = knownContract(inputs.driver.contract)?.grantsAtCreate === true;
   keepClassCopy(olds, inputs, "bucketClassName", [
     "parameters",
-    ...(own ? [] : (["deletionPolicy"] as const)),
-    // The class's description of an existing bucket.
+    ...(hasOwnPolicy ? [] : (["deletionPolicy"] as const)),
+    // In the model of 2020-02, the class also says which existing bucket to use, and with which rights.
     ...(withAccount && objects !== undefined
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)
       : []),
   ]);
-  ctx.drivers.record(inputs.driver);
-  const keepsDriver = keepClassDriver(ctx, olds, inputs, "bucketClassName");
-  validateContractChange(failures, olds, inputs.driver);
-  const { object } = contractTerms(inputs.driver);
-  const existingId = propertyName(inputs.driver, "existingBucketId");
-  const wrongContract = contractProblem(inputs.driver, resourceKind);
-  if (wrongContract !== undefined) failures.add("driver", wrongContract);
-  inputs.deletionPolicy ??= "Retain";
-  failures.validate("deletionPolicy", inputs.deletionPolicy, (value) =>
-    choiceProblem(value, deletionPolicies),
-  );
-  failures.validate("parameters", inputs.parameters, (value) => parametersProblem(value, inputs.driver));
-  failures.validate("protocol", inputs.protocol, (value) => protocolProblem(value, inputs.driver));
-  failures.validate("anonymousAccess", inputs.anonymousAccess, (value) =>
-    accessProblem(value, inputs.driver),
-  );
-  for (const key of ["deleteTimeoutSeconds", "readyTimeoutSeconds"] as const) {
-    failures.validate(key, inputs[key], (value) =>
-      Number.isFinite(value) && value > 0 ? undefined : `is ${value}. Use a number above 0.`,
-    );
-  }
-  failures.validate(existingId, inputs.existingBucketId, (value) => {
-    if (value === "") {
-      return `is empty. Use the id of an existing ${object}, or omit it to create one.`;
-    }
-    if (inputs.deletionPolicy !== "Delete" || isOwned(inputs)) return undefined;
-    const canOwn = object === "bucket" && objects === undefined && !withAccount;
-    return (
-      `requires deletionPolicy "Retain", because an adopted ${object} is never deleted.` +
-      (canOwn ? " To own it, set takeOwnershipFrom." : "")
-    );
-  });
-  validateTakeOwnership(failures, inputs);
-  validateAccount(failures, inputs);
-  // A component always passes the name that a new bucket would get.
-  if (inputs.existingBucketId !== undefined && news.name !== undefined && objects === undefined) {
-    failures.add("name", `cannot be combined with ${existingId}. Remove one of them.`);
-  }
-  const nameInput = nameInputOf(news.parent);
-  failures.validate(nameInput, news.name, (value) => nameProblem(value, inputs.driver));
-  const former = keepFormerNames(olds, history, inputs);
-  inputs.name =
-    inputs.existingBucketId ??
-    requestedName(olds, inputs) ??
-    olds.name ??
-    former ??
-    computeBucketName(inputs);
-  keepOriginOfName(olds, inputs, news.name);
-  warnOfKeptName(ctx, news, inputs, former);
-  if (history.options.nameIsSecret === true && olds.name !== inputs.name) {
-    const property = news.name === undefined ? existingId : nameInput;
-    warnOfPlainId(ctx, object, news.logicalName, property);
-  }
-  if (isNew(history) && history.checked?.name === inputs.name)
-    inputs.driver = keepOwner(inputs.driver, history.checked);
-  const nextName = objects === undefined ? (news.name ?? former ?? computeBucketName(news)) : undefined;
-  ctx.records.declareBucket(history, news, news.deletionPolicy ?? "Retain", nextName);
-  if (olds.name === undefined) validateReplacement(ctx, failures, history, news, inputs);
-  else warnOfClassPolicy(ctx, olds.name, news, inputs, ctx.records.of(history));
-  inputs.onDelete = onDelete(inputs);
-  // The engine can replace a bucket against the result of `diff`, which has kept it and its account.
-  if (isNew(history) && history.entry !== undefined)
-    for (const index of [ctx.buckets, ctx.accounts]) index.release(history.entry.id);
-  const [resource, kept] = [history.id, identifyBucket(inputs).id];
-  const { driver, name } = inputs;
-  // Removing `existingBucketId` replaces the resource, and the next check generates its name.
-  const getsNewName =
-    olds.existingBucketId !== undefined && (inputs.existingBucketId ?? news.name) === undefined;
-  // Two resources with one name would own the same bucket.
-  const problem =
-    isOwned(inputs) && !getsNewName
-      ? duplicateNameProblem(ctx.buckets, object, { driver, name, history })
-      : undefined;
-  if (problem !== undefined)
-    failures.add(inputs.existingBucketId === undefined ? nameInput : existingId, problem, "DuplicateName");
-  if (inputs.existingBucketId === undefined) {
-    // The stored logical name survives an alias until the resource is replaced.
-    ctx.buckets.declare(ownedBucket({ ...inputs, name }, null), resource, kept);
-  } else {
-    adoptId(ctx, inputs.existingBucketId, inputs.driver, inputs.existingBucketId !== olds.existingBucketId);
-  }
-  ctx.objectUsage.declare(inputs.objects, [resource, kept]);
-  const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
-  return failures.result(withSecretParameters(checked));
+  return inputs;
 }
 
-/** Carries `__formerNames` through updates and replacements. @returns The name that a replacement returns to. */
+/**
+ * Chooses the bucket's name. The stored name wins over a generated one, so that a rename of the resource or a new release
+ * replaces nothing.
+ *
+ * @param former The name of the bucket that the resource had when it last had these inputs.
+ */
+function withName(
+  ctx: RunContext,
+  { olds, news, history }: Check,
+  unnamed: BucketInputs,
+  former: string | undefined,
+): NamedInputs {
+  const name =
+    unnamed.existingBucketId ??
+    requestedName(olds, unnamed) ??
+    olds.name ??
+    former ??
+    computeBucketName(unnamed);
+  const inputs = { ...unnamed, name };
+  keepOriginOfName(olds, inputs, news.name);
+  warnOfKeptName(ctx, news, inputs, former);
+  if (history.options.nameIsSecret === true && olds.name !== name) {
+    const property =
+      news.name === undefined ? propertyName(inputs.driver, "existingBucketId") : nameInputOf(news.parent);
+    warnOfPlainId(ctx, contractTerms(inputs.driver).object, news.logicalName, property);
+  }
+  // A replacement under the same name may get the same bucket back, so it must keep the owner that the store has recorded.
+  if (isNew(history) && history.checked?.name === name)
+    inputs.driver = keepOwner(inputs.driver, history.checked);
+  return inputs;
+}
+
+/**
+ * Records that the program needs this bucket and its Kubernetes objects, so that the delete of another resource in this
+ * run leaves them alone. Rejects a second resource that would own the same bucket.
+ */
+function declareOwnership(
+  ctx: RunContext,
+  failures: CheckFailures,
+  { olds, news, history }: Check,
+  inputs: NamedInputs,
+): void {
+  const { driver, name, existingBucketId } = inputs;
+  // `diff` has recorded the old entry's bucket and account as kept. An option can still replace the resource, and then
+  // those records must not stop the old entry's delete.
+  if (isNew(history) && history.entry !== undefined)
+    for (const index of [ctx.buckets, ctx.accounts]) index.release(history.entry.id);
+  // Removing `existingBucketId` replaces the resource. `name` is still the adopted ID, which it will not request.
+  const getsNewName = olds.existingBucketId !== undefined && (existingBucketId ?? news.name) === undefined;
+  const problem =
+    isOwned(inputs) && !getsNewName
+      ? duplicateNameProblem(ctx.buckets, contractTerms(driver).object, { driver, name, history })
+      : undefined;
+  if (problem !== undefined) {
+    const input =
+      existingBucketId === undefined ? nameInputOf(news.parent) : propertyName(driver, "existingBucketId");
+    failures.add(input, problem, "DuplicateName");
+  }
+  // After a rename with an alias, the inputs keep the old logical name. Later calls can use either ID.
+  const [declaredId, storedId] = [history.id, identifyBucket(inputs).id];
+  if (existingBucketId === undefined) ctx.buckets.declare(ownedBucket(inputs, null), declaredId, storedId);
+  else declareAdopted(ctx, existingBucketId, driver, olds);
+  ctx.objectUsage.declare(inputs.objects, [declaredId, storedId]);
+}
+
+/**
+ * Copies `__formerNames` to the new inputs. In a replacement, it also adds the name of the replaced bucket, so that a
+ * revert can return to that bucket.
+ *
+ * @returns The name of the bucket that the resource had when it last had these inputs.
+ */
 function keepFormerNames(
   olds: Partial<BucketInputs>,
   history: BucketHistory,
@@ -174,14 +189,17 @@ function keepFormerNames(
   return formerName(replaced ?? olds, inputs);
 }
 
-/** The requested name. A bucket that is named after its claim keeps its name when the claim is recreated. */
+/** The name that the program requests. A bucket that is named after its claim keeps its name when the claim is recreated. */
 function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInputs): string | undefined {
   if (!isRecord(objects) || olds.objects === undefined) return name;
   if (objects.bucket.name !== olds.objects.bucket.name) return name;
   return keepNameFromUid({ name: olds.name, object: olds.objects.claim }, { name, object: objects.claim });
 }
 
-/** Keeps the stored `existingBucketId` while a component's value is unknown and the name is known. */
+/**
+ * In a preview, a claim's `existingBucketId` can be unknown although its name is known, so the claim is not being
+ * replaced. The stored value is kept then, or the preview would show a change that the update does not make.
+ */
 function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   const isKnown = inputs.objects === undefined || !isUnknown(inputs.existingBucketId);
   if (isKnown || olds.name === undefined || isUnknown(inputs.name)) return;
@@ -189,7 +207,7 @@ function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   else inputs.existingBucketId = olds.existingBucketId;
 }
 
-/** Records whether the name was generated. The flag changes only with the name. */
+/** Sets `nameComputed`. It changes only with the name, so writing a generated name into the program causes no diff. */
 function keepOriginOfName(
   olds: Partial<BucketInputs>,
   inputs: BucketInputs,
@@ -200,11 +218,17 @@ function keepOriginOfName(
   else if (olds.nameComputed !== undefined) inputs.nameComputed = olds.nameComputed;
 }
 
-/** Protects an adopted bucket from the deletion of another resource. GRPC-042: its id is exempt from the size limit. */
-function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], isNew: boolean): void {
+/** Records that the program uses an adopted bucket, so that the delete of the resource that created it keeps the data. */
+function declareAdopted(
+  ctx: RunContext,
+  id: string,
+  driver: BucketInputs["driver"],
+  olds: Partial<BucketInputs>,
+): void {
   if (isUnknown(id)) return;
   const { object } = contractTerms(driver);
-  if (isNew)
+  // GRPC-042: an ID above the size limit only gets a warning, because the user cannot shorten an existing ID.
+  if (id !== olds.existingBucketId)
     warnOfLongId(ctx.log, {
       kind: object,
       name: id,
@@ -215,7 +239,10 @@ function adoptId(ctx: RunContext, id: string, driver: BucketInputs["driver"], is
   if (!containsUnknown(driver)) ctx.buckets.keep({ driver, ids: [[id]], isGiven: true });
 }
 
-/** Describes the decision to people. The text is stored and compared, so changing it causes a diff. */
+/**
+ * The sentence that a preview shows about a later delete. It is a stored input, so rewording it would update every
+ * bucket.
+ */
 function onDelete(inputs: BucketInputs): string {
   const { existingBucketId, name, driver } = inputs;
   const withAccount = knownContract(driver.contract)?.grantsAtCreate === true;
@@ -230,72 +257,13 @@ function onDelete(inputs: BucketInputs): string {
   return `${withAccount ? "revokes its account, " : ""}keeps the ${object} and its data (${why})`;
 }
 
-function protocolProblem(protocol: Protocol, { contract }: BucketInputs["driver"]): string | undefined {
-  if (knownContract(contract)?.namesProtocol === false) {
-    return `is not supported by the contract ${contract}. Remove it.`;
-  }
-  return choiceProblem(protocol, protocols);
-}
-
-/** Validates the inputs for contracts in which a bucket has its own account. */
-function validateAccount(failures: CheckFailures, inputs: BucketInputs): void {
-  const { driver, objects, accessMode, bucketIdentifier, revokeNotFound } = inputs;
-  const known = knownContract(driver.contract);
-  if (known === undefined) return;
-  const { name: contract, grantsAtCreate, terms } = known;
-  const { object } = terms;
-  if (
-    !containsUnknown(objects) &&
-    objects !== undefined &&
-    !takesGrantsAtCreate(objects.model, grantsAtCreate)
-  ) {
-    failures.add(
-      "driver",
-      grantsAtCreate
-        ? `has the contract ${contract}, which has no separate grant call. Use the cosi20200227 components or another driver.`
-        : `has the contract ${contract}, but these components need cosi-2020-02. Use another API model or driver.`,
-    );
-  }
-  for (const [property, value] of Object.entries({ accessMode, bucketIdentifier, revokeNotFound })) {
-    if (value === undefined || grantsAtCreate) continue;
-    failures.add(
-      property,
-      `is not supported by the contract ${contract}, in which a ${object} has no account. Remove it.`,
-    );
-  }
-  failures.validate("accessMode", accessMode, (value) => choiceProblem(value, accessModes));
-  failures.validate("revokeNotFound", revokeNotFound, revokeNotFoundProblem);
-  if (bucketIdentifier !== undefined && inputs.existingBucketId === undefined && objects === undefined) {
-    failures.add("bucketIdentifier", "requires existingBucketId.");
-  }
-}
-
-const anonymousAccesses: readonly AnonymousAccess[] = ["private", "ro", "wo", "rw"];
-
-function accessProblem(access: AnonymousAccess, { contract }: BucketInputs["driver"]): string | undefined {
-  const known = knownContract(contract);
-  if (known?.namesProtocol === false || known?.grantsAtCreate === true) {
-    return `is not supported by the contract ${contract}. Remove it.`;
-  }
-  return choiceProblem(access, anonymousAccesses);
-}
-
-/** The changed inputs that require a replacement. */
+/** The changed inputs that require a replacement. An unknown value may turn out equal, so it replaces nothing. */
 function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
-  const replaces: string[] = [];
-  // The engine passes unknown objects to find the dependents of a resource that it will replace.
-  const unknownIdentity = news.objects !== undefined && (isUnknown(news.name) || isUnknown(news.objects));
-  if (unknownIdentity || (!isUnknown(news.name) && news.name !== olds.name)) {
-    // A class change recreates the claim, which is why the name changes.
-    if (news.objects !== undefined && classChanged(olds, news)) replaces.push("bucketClassName");
-    replaces.push(news.existingBucketId === undefined ? "name" : "existingBucketId");
-  }
-  if (!isUnknown(news.existingBucketId) && !sameValue(olds.existingBucketId, news.existingBucketId)) {
-    if (!replaces.includes("existingBucketId")) replaces.push("existingBucketId");
-  }
-  // After an unconfirmed create, the bucket could have either set of parameters.
-  const isPlain = news.parametersChange === undefined || olds.bucketId === null;
-  if (fixedParametersChanged(olds, news) && isPlain) replaces.push("parameters");
+  const replaces = replacingNames(olds, news);
+  // With `parametersChange`, `diff` resends or rejects changed parameters instead. That needs a confirmed create:
+  // otherwise the bucket could have either set of parameters.
+  const parametersReplace = news.parametersChange === undefined || olds.bucketId === null;
+  if (parametersReplace && fixedParametersChanged(olds, news)) replaces.push("parameters");
   if (!isUnknown(news.protocol) && !sameValue(olds.protocol, news.protocol)) replaces.push("protocol");
   if (!isUnknown(news.accessMode) && (olds.accessMode ?? "rw") !== (news.accessMode ?? "rw")) {
     replaces.push("accessMode");
@@ -310,6 +278,22 @@ function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   return replaces;
 }
 
+/** The changed inputs that name another bucket. */
+function replacingNames(olds: BucketOutputs, news: BucketInputs): string[] {
+  const replaces = new Set<string>();
+  // Before the engine replaces a claim, it diffs the claim's bucket with those inputs unknown. The bucket must report a
+  // replacement, or the claim would be deleted first and hang on its finalizer.
+  const isClaimReplaced = news.objects !== undefined && (isUnknown(news.name) || isUnknown(news.objects));
+  if (isClaimReplaced || (!isUnknown(news.name) && news.name !== olds.name)) {
+    // Another class recreates the claim, which gives the bucket another name. The class is the cause that the user knows.
+    if (news.objects !== undefined && classChanged(olds, news)) replaces.add("bucketClassName");
+    replaces.add(news.existingBucketId === undefined ? "name" : "existingBucketId");
+  }
+  if (!isUnknown(news.existingBucketId) && !sameValue(olds.existingBucketId, news.existingBucketId))
+    replaces.add("existingBucketId");
+  return [...replaces];
+}
+
 function classChanged(olds: BucketOutputs, news: BucketInputs): boolean {
   return !isUnknown(news.bucketClassName) && !sameValue(olds.bucketClassName, news.bucketClassName);
 }
@@ -322,45 +306,56 @@ export function diff(
   { reason, history }: DiffStep,
 ): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
+  // Otherwise the engine asks for a refresh or about a dependency, and has not checked the program's inputs.
   const isChecked = reason === "program";
   if (replaces.length > 0) {
-    planReplacement(ctx, olds, news, replaces, isChecked);
+    planReplacement(ctx, olds, news, { replaces, isChecked });
     const deleteBeforeReplace = !isChecked || deletesFirst(ctx, olds, news, replaces);
     return { changes: true, replaces, deleteBeforeReplace };
   }
   if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
-  if (olds.adopted && news.deletionPolicy === "Delete")
-    throw new CosiError("AdoptedBucket", adoptedMessage(olds));
-  if (fixedParametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted)) {
-    throw new CosiError("ImmutableParameters", parametersMessage(olds));
-  }
-  if (isChecked) {
-    const entry = identifyBucket(olds).id;
-    ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);
-    warnOfSharedId(ctx, { ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
-    ctx.objectUsage.use(olds.objects);
-    const account = ownedAccountOf(olds, olds.bucketId, olds);
-    if (account !== undefined) ctx.accounts.keep(account, entry);
-  } else if (isUnknown(news.onDelete)) {
-    // See `replaceWithInput`.
-    planReplacement(ctx, olds, news, ["replaceWith"], false);
-  }
-  const isIncomplete =
-    olds.bucketId === null ||
-    [olds.parametersUnsettled, olds.notReady, olds.__policyUnrecorded].includes(true);
-  const isMoving = isOwned(olds) && isMoveAccepted(olds.__store);
-  const changes =
-    isIncomplete || isMoving || (olds.drift ?? null) !== null || !sameInputs(olds, news, inputKeys);
-  // `replaceOnChanges` can turn a change into a replacement, whose preview must still protect the data.
+  rejectImpossibleUpdate(olds, news);
+  if (isChecked) recordKept(ctx, olds, news);
+  // An unknown `onDelete` announces that the option `replaceWith` will delete the bucket. See `replaceWithInput`.
+  else if (isUnknown(news.onDelete))
+    planReplacement(ctx, olds, news, { replaces: ["replaceWith"], isChecked });
+  const changes = needsUpdate(olds) || !sameInputs(olds, news, inputKeys);
+  // If the engine replaces the bucket after all, either it resumes a replacement whose create failed, or
+  // `replaceOnChanges` has turned this change into one. `validateReplacement` must reject the second if it deletes data.
   const mayResume = !changes || !deletesData(storedFacts(olds));
   if (isChecked) ctx.records.plan(ctx.records.of(history), { mayResume });
   return { changes, replaces: [] };
 }
 
+function rejectImpossibleUpdate(olds: BucketOutputs, news: BucketInputs): void {
+  if (olds.adopted && news.deletionPolicy === "Delete")
+    throw new CosiError("AdoptedBucket", adoptedMessage(olds));
+  if (fixedParametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted))
+    throw new CosiError("ImmutableParameters", parametersMessage(olds));
+}
+
+/** Records that the bucket, its objects and its account stay in use. An unchanged resource gets no later call. */
+function recordKept(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
+  const entry = identifyBucket(olds).id;
+  ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);
+  warnOfSharedId(ctx, { ...olds, deletionPolicy: news.deletionPolicy ?? "Retain" });
+  ctx.objectUsage.use(olds.objects);
+  const account = ownedAccountOf(olds, olds.bucketId, olds);
+  if (account !== undefined) ctx.accounts.keep(account, entry);
+}
+
+/** True if an update has work to do even for unchanged inputs: an unfinished step, drift, or a move to record. */
+function needsUpdate(olds: BucketOutputs): boolean {
+  const isUnfinished =
+    olds.bucketId === null ||
+    [olds.parametersUnsettled, olds.notReady, olds.__policyUnrecorded].includes(true);
+  return isUnfinished || (olds.drift ?? null) !== null || (isOwned(olds) && isMoveAccepted(olds.__store));
+}
+
 /** Warns that a previewed update may turn into a replacement, because an identifying input is unknown. */
 function warnIfIdentityUnknown(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
   const { object } = contractTerms(news.driver);
-  // An adopted bucket's name is its id.
+  // An unknown `existingBucketId` makes `name` unknown too. The warning names the input that the user has set.
   const input = isUnknown(news.existingBucketId) ? "existingBucketId" : "name";
   if (!isUnknown(news[input])) return;
   ctx.log.warn(

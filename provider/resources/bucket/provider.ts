@@ -8,30 +8,32 @@ import { identifyBucket } from "../../run/resource-id";
 import type { Options } from "../../run/steps";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretTarget } from "../secret-target";
-import { create, read, update } from "./lifecycle";
+import { read } from "./lifecycle";
 import { check, diff } from "./plan";
 import { remove, withAdviceToKeep } from "./remove";
 import { requireRestorable } from "./restored-bucket";
 import { keepSettings, restoreKeptSettings } from "./restored-settings";
 import { maskSettings } from "./secret-settings";
 import {
-  applySettingsAfter,
   checkSettings,
+  createWithSettings,
   diffSettings,
   refreshSettings,
-  updateSettingsAfter,
+  updateWithSettings,
 } from "./settings";
-import { checked, type BucketInputs, type BucketOutputs } from "./state";
+import type { BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./bucket-guard";
 
+/**
+ * The provider of `cosi.Bucket`. `store` runs each operation in a scope that makes every driver call check the store
+ * and the owner.
+ */
 export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);
 
   async function updateBucket(olds: BucketOutputs, news: BucketInputs, options: Options) {
     const result = await store.write(olds, news, options, () =>
-      updateInStore(ctx, olds, news, (current) =>
-        updateSettingsAfter(ctx, current, news, () => update(ctx, current, news)),
-      ),
+      updateInStore(ctx, olds, news, updateWithSettings),
     );
     return published(ctx, result, news);
   }
@@ -53,7 +55,7 @@ export function createProvider(ctx: RunContext) {
       const result = diff(ctx, olds, news, step);
       if (result.replaces?.length) return result;
       const isDeclared = step.reason === "program";
-      const changes = diffSettings(ctx, olds, news, isDeclared) || result.changes === true;
+      const changes = diffSettings(ctx, olds, news, step) || result.changes === true;
       if (isDeclared) publish(ctx, olds, news);
       if (isDeclared && !changes)
         keepSettings(ctx, olds, (state) => updateBucket(state, news, step.history.options));
@@ -64,7 +66,7 @@ export function createProvider(ctx: RunContext) {
       await requireSecretTarget(ctx, history);
       await requireRestorable(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
-        applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
+        createWithSettings(ctx, inputs),
       );
       return published(ctx, result, inputs);
     },

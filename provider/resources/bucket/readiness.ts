@@ -13,7 +13,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { errorDetail, withCode } from "../../util/errors";
 
-/** DEP-012 */
+/** DEP-012: how long a create waits for readiness, unless the program sets `readyTimeoutSeconds`. */
 export const defaultReadyTimeoutSeconds = 600;
 
 /**
@@ -42,7 +42,7 @@ export async function waitUntilReady(
       return;
     }
     const { state, message } = response;
-    // The message may quote a secret parameter or environment variable.
+    // The driver's message is masked, because it may quote a secret parameter or environment variable.
     const detail = message === "" ? "" : `: ${outputMask(ctx.log, connectionSettingsOf(driver))(message)}`;
     if (state === "ready") return;
     if (state === "error") {
@@ -71,7 +71,7 @@ export async function waitUntilReady(
   }
 }
 
-/** @param limitSeconds The remaining time. */
+/** Asks the driver once. @param limitSeconds What is left of the readiness timeout. */
 async function poll(
   ctx: RunContext,
   inputs: CheckedInputs,

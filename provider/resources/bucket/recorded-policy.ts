@@ -12,7 +12,7 @@ import { storeOf } from "../store/operation-guard";
 import { isOwned, type BucketOutputs } from "./state";
 import { targetOf } from "./target";
 
-/** Retaining a bucket needs no store, so it does not wait long for one. */
+/** A bucket is retained, with a warning, even if the store does not respond. So that call does not wait long. */
 const retainLimitSeconds = 10;
 
 /**
@@ -36,7 +36,7 @@ export async function recordPolicy(
     return "present";
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) return "missing";
-    // An older driver has no such call.
+    // An older driver has no such call, and checks no recorded policy before a delete.
     if (hasCode(error, status.UNIMPLEMENTED)) return undefined;
     if (policy === "Delete") throw error;
     const text =

@@ -5,10 +5,12 @@ import type { StoredPosition } from "../../run/stack-state";
 import { belowStack, childUrn } from "../../util/type-token";
 
 /**
- * True if this run's create only gave an existing bucket to a resource with another name. Its keys keep their rights. A
- * retry has no such create, so it would abandon a rotation that this run had started (DATA-016).
+ * Tells an access why this run has sent a create for its bucket. False: the bucket was created again, so the access needs a
+ * new key. True: the bucket's resource was renamed without an alias and got its existing bucket back, so the key still
+ * works. Rotating it then would be unsafe, because a retry sends no such create and would abandon that rotation
+ * (DATA-016).
  *
- * Also true, with a warning, if the state is unknown, which is no reason to revoke a key.
+ * If the state cannot be read, it warns and returns true: an unknown answer is no reason to revoke a key.
  */
 export async function isBucketRenamed(
   ctx: RunContext,
@@ -25,7 +27,7 @@ export async function isBucketRenamed(
   }
   const { logicalName = "", parent = "" } = ctx.records.bucketByName(driver, name).createdBy ?? {};
   const isThisRunsCreator = (entry: StoredPosition) =>
-    // The plugin knows only the type of a parent, which "::" makes a URN.
+    // In the plugin, `parent` is only a type. Appending "::" gives it the form of a URN, which `childUrn` expects.
     belowStack(entry.urn) === childUrn(`${parent}::`, entry.type, logicalName) ||
     [entry.urn, entry.parent].some((urn) => ctx.state.aliases.has(belowStack(urn)));
   return !state.creatorsOfBucket(name, driver.seed).every(isThisRunsCreator);

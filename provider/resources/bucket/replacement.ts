@@ -1,3 +1,4 @@
+// Plans the replacement of a bucket or database: whether it is allowed, in which order it runs, and what it warns of.
 import { hasAccount } from "../../lifecycle/bucket-account";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
@@ -24,47 +25,82 @@ import {
 } from "./state";
 import { declaresOtherAddress } from "./store-name";
 
-/**
- * Rejects a replacement that would delete protected data or request the name of a retained bucket.
- *
- * @param replaces The inputs or the option that cause it.
- * @param isChecked False if the engine will delete the bucket along with a dependency, before it checks the new inputs.
- */
+interface Replacement {
+  /** The inputs or the option that cause it. */
+  readonly replaces: readonly string[];
+  /** False if the engine will delete the bucket along with a dependency, before it checks the new inputs. */
+  readonly isChecked: boolean;
+}
+
+/** Rejects a replacement that would delete protected data or request the name of a retained bucket. */
 export function planReplacement(
   ctx: RunContext,
   olds: StoredBucket,
   news: BucketInputs,
-  replaces: readonly string[],
-  isChecked: boolean,
+  replacement: Replacement,
 ): void {
-  const record = ctx.records.ofBucket(olds);
-  const { name, bucketId, lostClaim = null } = olds;
-  // An unconfirmed create may have produced a bucket that holds data by now.
-  const mayExist = olds.nothingMade !== true;
-  // A lost claim allows no separate update, so the program may set `protectData: false` in this one.
-  const isWaived =
-    news.protectData === false || ctx.records.ofBinding(olds.objects?.claim).protectData === false;
-  const isLossAccepted = lostClaim !== null && isWaived && replaces.every((input) => input === "name");
-  const decision = decideDeletion(
-    gatherFacts(ctx, { stored: olds, bucket: olds }, { isReplaced: !isLossAccepted }),
-  );
-  // The new inputs can only reuse or adopt the bucket if they are checked before it is deleted.
-  const createsAgain = isChecked && news.existingBucketId === undefined && !replaces.includes("driver");
-  const isSameName = (createsAgain && record.nextName === name) || claimRequestsName(ctx, olds, replaces);
-  const adoptsItself = isChecked && news.existingBucketId === bucketId;
-  const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
+  const { replaces, isChecked } = replacement;
+  const isReplaced = !acceptsLossOfClaim(ctx, olds, news, replaces);
+  const decision = decideDeletion(gatherFacts(ctx, { stored: olds, bucket: olds }, { isReplaced }));
+  const isSameName = requestsSameName(ctx, olds, news, replacement);
   if (decision.action === "reject")
     throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, { isSameName }));
-  if (losesData && (isSameName || !isChecked || olds.objects !== undefined) && isRejectedAsMoving(ctx, olds))
+  // Even a bucket whose create was never confirmed may exist, and hold data by now.
+  const mayExist = olds.nothingMade !== true;
+  // The new resource can adopt the old bucket, and so prevent its delete, only if it is checked before that delete.
+  const adoptsItself = isChecked && news.existingBucketId === olds.bucketId;
+  const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
+  const isDeletedFirst = isSameName || !isChecked || olds.objects !== undefined;
+  if (losesData && isDeletedFirst && isRejectedAsMoving(ctx, olds))
     throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, replaces));
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
     if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));
-    // A claim has no `nextName`, and gets its bucket back if an option replaces it under the same name.
-    const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === name);
-    if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
+    warnOfRetainedBucket(ctx, olds, news, replaces);
   }
-  if (!isChecked) ctx.records.plan(record, { deletedFirst: { name, losesData } });
+  if (!isChecked)
+    ctx.records.plan(ctx.records.ofBucket(olds), { deletedFirst: { name: olds.name, losesData } });
+}
+
+/**
+ * Normally `protectData: false` must be applied in an earlier update. But once a claim has been deleted in the cluster,
+ * every update replaces its bucket, so the program may set the input in the same update.
+ */
+function acceptsLossOfClaim(
+  ctx: RunContext,
+  { lostClaim = null, objects }: StoredBucket,
+  news: BucketInputs,
+  replaces: readonly string[],
+): boolean {
+  const isWaived = news.protectData === false || ctx.records.ofBinding(objects?.claim).protectData === false;
+  return lostClaim !== null && isWaived && replaces.every((input) => input === "name");
+}
+
+/** True if the new resource will ask the same Driver to create a bucket with the old bucket's name. */
+function requestsSameName(
+  ctx: RunContext,
+  olds: StoredBucket,
+  news: BucketInputs,
+  { replaces, isChecked }: Replacement,
+): boolean {
+  const createsAgain = isChecked && news.existingBucketId === undefined && !replaces.includes("driver");
+  return (
+    (createsAgain && ctx.records.ofBucket(olds).nextName === olds.name) ||
+    claimRequestsName(ctx, olds, replaces)
+  );
+}
+
+/** Warns that workloads will leave the retained bucket, unless the replacement may lead back to it. */
+function warnOfRetainedBucket(
+  ctx: RunContext,
+  olds: StoredBucket,
+  news: BucketInputs,
+  [cause]: readonly string[],
+): void {
+  const { name, bucketId } = olds;
+  // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
+  const mayReturn = cause === "replaceWith" || (cause === byOption && news.name === name);
+  if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
 }
 
 /**
@@ -82,25 +118,30 @@ function isRejectedAsMoving(ctx: RunContext, olds: StoredBucket): boolean {
   return decideDeletion(facts).reason === "moving";
 }
 
-/** False if the new bucket can be created while workloads still use the old one. Call it after the bucket's check. */
+/**
+ * Chooses the order of a replacement. Creating the new bucket first keeps workloads running, so the old bucket is deleted
+ * first only if that is necessary. Call it after the bucket's `check`.
+ */
 export function deletesFirst(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
   replaces: readonly string[],
 ): boolean {
-  // A claim's objects have fixed names.
+  // The old and the new claim would need Kubernetes objects of the same names.
   if (olds.objects !== undefined || news.objects !== undefined) return true;
   const { existingBucketId } = news;
   const isSameName = (existingBucketId ?? ctx.records.ofBucket(olds).nextName) === olds.name;
   const isDeleted = deletesData(gatherFacts(ctx, { stored: olds, bucket: olds }));
   if (isSameName && existingBucketId === undefined) {
-    // Another Driver for the same store may return the old bucket, which must not be deleted afterwards.
+    // One Driver cannot have two buckets of one name. Another Driver can, but it may serve the same store and return the
+    // old bucket. The later delete would then remove the new resource's data, unless it can compare the two stores.
     if (!replaces.includes("driver") || (isDeleted && !canCompareStores(olds, news))) return true;
   }
-  // Both resources would have an account for the same bucket.
+  // With cosi-2020-02, the old and the new resource must not both have an account for the same bucket.
   if (hasAccount(olds)) return isSameName || existingBucketId === olds.bucketId;
-  // If the update failed in between, the old entry would stay in the state with a `Delete` that the program has revoked.
+  // The state says `Delete`, and the program now says `Retain`. If the update failed after the create, the old entry would
+  // stay in the state with `Delete`, and a later `destroy` would delete the data. So that entry is removed first.
   const isReleased = deletesData(storedFacts(olds)) && !isDeleted;
   ctx.records.planSuccessor(olds, isReleased);
   return isReleased;
@@ -127,7 +168,9 @@ export function validateReplacement(
   inputs: BucketInputs,
 ): void {
   const record = ctx.records.of(history);
-  // After an alias, the record has the former name. It may be that of a bucket that is already retained.
+  // The engine may plan to delete this bucket along with a dependency, under its old policy, before it sends a new `Retain`.
+  // After a rename, that plan is recorded under the former name, so every plan is a candidate. The update is rejected only
+  // if they all lose data, because one that does not may be this bucket's.
   const candidates = record.deletedFirst === undefined && news.onDelete === "" ? ctx.records.all() : [record];
   const deleted = candidates.flatMap(({ deletedFirst }) => deletedFirst ?? []);
   ctx.records.plan(record, { deletedFirst: undefined });
@@ -136,11 +179,14 @@ export function validateReplacement(
 
   const { stored: before, plan } = history;
   if (plan !== undefined || record.mayResume === true) return;
-  // A change of Driver goes through `diff`.
+  // Without stored inputs, this is a create or `--replace`. With another Driver, `diff` has validated the replacement.
   if (before?.name === undefined || before.driver.seed !== inputs.driver.seed) return;
   try {
     if (isOwned(before))
-      planReplacement(ctx, { ...before, name: before.name, bucketId: before.name }, inputs, [byOption], true);
+      planReplacement(ctx, { ...before, name: before.name, bucketId: before.name }, inputs, {
+        replaces: [byOption],
+        isChecked: true,
+      });
   } catch (error) {
     if (!(error instanceof CosiError)) throw error;
     failures.add("", error.detail, error.errorCode);

@@ -1,5 +1,6 @@
-// A generated name derives from the name under which a resource was created. After a rename and a removal, no state has
-// that name, so the aliases supply the candidates and the store confirms one (DATA-016).
+// A resource is renamed with an alias, removed with `Retain`, and then declared again. Its bucket's name was generated from
+// the first logical name, which no state has any more, so the resource would get a new, empty bucket. This file generates
+// the name for each alias, and asks the store whether that bucket exists (DATA-016).
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import type { StoreScope } from "../../driver/call/store-scope";
@@ -18,7 +19,10 @@ import { requireRestorableSecret, secretNameInput } from "../restored-secret";
 import { computeBucketName } from "./naming";
 import type { BucketHistory, BucketInputs } from "./state";
 
-/** Call before a create. Rejects a resource that would start empty, although the store has the data of one of its aliases. */
+/**
+ * Call before a create. Rejects a resource that would start empty, although the store has the data of one of its
+ * aliases.
+ */
 export async function requireRestorable(
   ctx: RunContext,
   inputs: BucketInputs,
@@ -26,14 +30,10 @@ export async function requireRestorable(
 ): Promise<void> {
   const { driver, name = "", logicalName, nameComputed, parent } = inputs;
   const { object } = contractTerms(driver);
-  const hasDefaultSecret = history.options.__secretTarget?.hasDefaultName === true;
-  const isFirst = history.stored === undefined && (inputs.objects ?? inputs.existingBucketId) === undefined;
-  const mayBeLost =
-    isFirst && (nameComputed === true || hasDefaultSecret) && !ctx.drivers.of(driver.seed).isNew;
-  const formers = mayBeLost ? formerInputsOf(ctx, inputs) : [];
+  const formers = mayHaveLostName(ctx, inputs, history) ? formerInputsOf(ctx, inputs) : [];
   if (formers.length === 0) return requireRestorableSecret(ctx, history);
 
-  // A bucket that is still in the state belongs to `--replace`, or to a rename that is reverted.
+  // Only a bucket that has left the state counts. One that is still there is being replaced, or its rename reverted.
   const state = await ctx.state.read();
   const isLeft = async (id: string) => state && !state.hasId(id) && (await storeHas(ctx, inputs, id));
   const hasOwnName = await isLeft(name);
@@ -49,7 +49,7 @@ export async function requireRestorable(
       const text = `starts empty. If it restores a removed ${object} that was created as "${former.logicalName}", set ${input}.`;
       ctx.log.warn(object, logicalName, withCode("NameRequired", text));
     } else if (isFound) {
-      const renamesSecret = hasDefaultSecret && former.logicalName !== logicalName;
+      const renamesSecret = hasDefaultSecret(history) && former.logicalName !== logicalName;
       throw new CosiError(
         "NameRequired",
         `The ${object} of "${logicalName}" was not created, because the store still has the one that it had before it ` +
@@ -59,6 +59,20 @@ export async function requireRestorable(
     }
   }
   return requireRestorableSecret(ctx, history);
+}
+
+/**
+ * True for a resource without a state entry whose bucket or Secret is named after it. A new Driver has no earlier
+ * buckets.
+ */
+function mayHaveLostName(ctx: RunContext, inputs: BucketInputs, history: BucketHistory): boolean {
+  const isFirst = history.stored === undefined && (inputs.objects ?? inputs.existingBucketId) === undefined;
+  const hasDerivedName = inputs.nameComputed === true || hasDefaultSecret(history);
+  return isFirst && hasDerivedName && !ctx.drivers.of(inputs.driver.seed).isNew;
+}
+
+function hasDefaultSecret({ options }: BucketHistory): boolean {
+  return options.__secretTarget?.hasDefaultName === true;
 }
 
 /** The inputs that the resource would have had under each alias of its own, or of its parent. */
@@ -71,7 +85,7 @@ function formerInputsOf(ctx: RunContext, inputs: BucketInputs): BucketInputs[] {
   const stack = parent?.slice(0, -belowStack(parent).length) ?? "";
   const parentsOf = (alias: string): (string | undefined)[] => {
     if (isChild) return [stack + alias];
-    // An alias has only the type of its parent.
+    // An alias contains the type of its parent but not the name, so each parent that the resource may have had is tried.
     const candidates = [undefined, parent, ...parentAliases.map((each) => stack + each)];
     return candidates.filter((each) => childUrn(each ?? "", type, splitUrn(alias)[1]) === alias);
   };
@@ -85,7 +99,7 @@ function formerInputsOf(ctx: RunContext, inputs: BucketInputs): BucketInputs[] {
   return formers.filter((former) => former.logicalName !== logicalName || former.parent !== parent);
 }
 
-/** `undefined` if the driver cannot tell. */
+/** Whether the store has this bucket. `undefined` if the driver cannot tell. */
 async function storeHas(
   ctx: RunContext,
   inputs: BucketInputs,

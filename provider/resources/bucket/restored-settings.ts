@@ -1,5 +1,6 @@
-// Restores the settings that a second resource for the same bucket changed in a failed update (DATA-016). The revert
-// only deletes that resource, because the first one is unchanged in the state.
+// A failed update can add a second resource for a bucket, which overwrites the settings of the first resource. The revert
+// only deletes the second one: the first is unchanged in the state, so Pulumi would never write its settings again. The
+// delete therefore writes them (DATA-016).
 import { toWire } from "../../contracts/extension/convert";
 import { declaredFields } from "../../contracts/extension/declared";
 import { sameSetting } from "../../contracts/extension/fields";
@@ -17,17 +18,17 @@ export function keepSettings(
 ): void {
   const { bucketId, settings } = olds;
   if (bucketId === null || settings === undefined) return;
-  // An update writes every setting of a resource whose settings are not fully applied.
+  // `__managedSettings` marks the settings as not fully applied, which makes the update write all of them.
   const restore = () => update({ ...olds, __managedSettings: declaredFields(settings) });
   ctx.settingWriters.keep(bucketId, { resource: identifyBucket(olds).id, settings, restore });
 }
 
-/** Call before a resource is deleted. */
+/** Call before a delete. Writes the settings of the bucket's other resources that the deleted one may have overwritten. */
 export async function restoreKeptSettings(ctx: RunContext, removed: BucketOutputs): Promise<void> {
   const bucketId = removed.bucketId ?? removed.name;
   for (const { settings, restore } of ctx.settingWriters.keptFor(bucketId)) {
     if (!mayHaveChanged(removed, settings)) continue;
-    // The error carries the other resource's state.
+    // A `FailedResourceError` would carry the other resource's outputs, which must not become this resource's state.
     await restore().catch((error: unknown) => Promise.reject(new Error(errorText(error), { cause: error })));
     ctx.log.info(`Applied the settings that another resource declares for bucket ${bucketId}.`);
   }
@@ -36,7 +37,7 @@ export async function restoreKeptSettings(ctx: RunContext, removed: BucketOutput
 function mayHaveChanged(removed: BucketOutputs, settings: Settings): boolean {
   const { name, settings: own = {}, __managedSettings: partial } = removed;
   return declaredFields(settings).some((field) => {
-    // A repeated create turns `emptyOnDelete` off.
+    // The create of a resource that owns the bucket turns `emptyOnDelete` off, even if it declares no settings.
     const isWritten =
       (partial ?? declaredFields(own)).includes(field) || (field === "emptyOnDelete" && isOwned(removed));
     return (

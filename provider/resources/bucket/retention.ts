@@ -1,3 +1,4 @@
+// Warnings for a program whose effect on retained or shared data may surprise its author.
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { nameInputOf } from "../../util/type-token";
@@ -103,7 +104,7 @@ export function warnOfEmptyReplacement(
     ctx.log.warn(object, name, text);
     return;
   }
-  // The new inputs of a replaced claim are not available yet.
+  // A replaced claim is deleted before its new inputs are known, so the warning lists the cases in which it does not apply.
   const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
   const returns = isOtherDriver(olds.driver, news.driver)
     ? ", unless it reverts a move from a Driver that stayed in the program"

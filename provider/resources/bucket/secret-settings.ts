@@ -6,7 +6,7 @@ import type { BucketInputs } from "./state";
 
 type Settings = Pick<BucketInputs, "settings" | "secretSettings">;
 
-/** Shorter strings are mostly keywords such as `Allow`, which would mask unrelated messages of the run. */
+/** Shorter strings are not masked. Most are keywords such as `Allow`, and masking those would garble unrelated messages. */
 const shortestValue = 12;
 
 /** Adds the values of secret settings to the run's secret mask. */
@@ -28,7 +28,7 @@ export function withoutSetting(
   return mask.apply(reason);
 }
 
-/** Includes the strings inside a JSON document. */
+/** All strings in a value, including those inside a string that is a JSON document, such as a policy. */
 function stringsIn(value: unknown): string[] {
   if (typeof value === "string") return isUnknown(value) ? [] : [value, ...stringsIn(documentIn(value))];
   return isRecord(value) || Array.isArray(value) ? Object.values(value).flatMap(stringsIn) : [];

@@ -2,7 +2,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
-import { AppliedSettings } from "../../contracts/extension/applied";
 import { toWire, withStoredValue } from "../../contracts/extension/convert";
 import { declaredFields, requiredCapabilities } from "../../contracts/extension/declared";
 import {
@@ -14,25 +13,22 @@ import {
 } from "../../contracts/extension/fields";
 import { describeRelease, settingsInForce, type LastingSetting } from "../../contracts/extension/in-force";
 import { settingTable } from "../../contracts/extension/setting-table";
-import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
+import { hasCode } from "../../driver/call/outcome";
 import { CheckFailures } from "../../pulumi/check-failures";
-import { FailedResourceError, withProperties } from "../../pulumi/failed";
+import { withProperties } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
-import type { DeleteStep } from "../../run/steps";
-import type { BucketSetting } from "../../run/setting-writers";
+import type { DeleteStep, DiffStep } from "../../run/steps";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
-import { describeResource, identifyBucket, type ResourceId } from "../../run/resource-id";
+import { describeResource, identifyBucket } from "../../run/resource-id";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { recordedUnsupported, requireCapabilities } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
 import { refreshLimitSeconds } from "../store/store-presence";
 import { storeScope } from "../../driver/call/store-scope";
-import { aliasesOf } from "./aliases";
-import { explanationOf, missingBucket, warnOfMissingBucket } from "./missing-bucket";
+import { warnOfMissingBucket } from "./missing-bucket";
 import { parametersChanged } from "../shared-plan";
-import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
-import { adoptionSteps } from "./plan-errors";
+import { withOverwritten } from "./overwritten-settings";
 import {
   checked,
   isOwned,
@@ -41,11 +37,19 @@ import {
   type BucketOutputs,
   type CheckedInputs,
 } from "./state";
-import { withoutSetting } from "./secret-settings";
-import { withStackOwners } from "./stack-owners";
+import { create, update } from "./lifecycle";
+import {
+  appliesTo,
+  isIncomplete,
+  lostSetting,
+  managedFields,
+  resourceOf,
+  settingOf,
+} from "./managed-settings";
+import { explain, irreversibleLock, warnOfIdlePurge } from "./settings-errors";
+import { SettingsWriter } from "./settings-writer";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
-import { withdrawnAccess } from "./withdrawn-access";
 import { select } from "../../util/select";
 import { storeAddress } from "./store-name";
 
@@ -67,44 +71,74 @@ export function diffSettings(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-  isDeclared: boolean,
+  { reason }: Pick<DiffStep, "reason">,
 ): boolean {
-  // The engine also calls `diff` during a refresh, which must not fail.
+  // Only `update` fails for a missing bucket. The engine also calls `diff` during a refresh, which must succeed.
   if (olds.bucketMissing === true) warnOfMissingBucket(ctx, olds);
-  // After a failed update, only the store knows whether the lock was enabled, so `update` checks it.
-  if (isDeclared && !isIncomplete(olds) && removesObjectLock(ctx, olds, news)) throw irreversibleLock(olds);
+  // After a failed update, only the store knows whether the lock was enabled. `update` then asks the store instead.
+  if (reason === "program" && !isIncomplete(olds) && removesObjectLock(ctx, olds, news))
+    throw irreversibleLock(olds);
   return isIncomplete(olds) || lostSetting(ctx, olds);
 }
 
-/** Runs the update of a bucket, then writes its settings unless they are current. */
-export async function updateSettingsAfter(
+/** Creates or adopts the bucket, then writes its settings. */
+export async function createWithSettings(
+  ctx: RunContext,
+  news: BucketInputs,
+): Promise<pulumi.dynamic.CreateResult<BucketOutputs>> {
+  const inputs = checked(ctx, news);
+  if (declaredFields(inputs.settings).length === 0) return create(ctx, news);
+  await requireSupport(ctx, inputs);
+  const { id, outs } = await create(ctx, news).catch((error: unknown) => {
+    throw withUnwrittenSettings(error, []);
+  });
+  return { id, outs: await new SettingsWriter(ctx, undefined, inputs, outs).writeAll() };
+}
+
+/** Updates the bucket, then writes its settings unless they are current. */
+export async function updateWithSettings(
   ctx: RunContext,
   olds: BucketOutputs,
   news: BucketInputs,
-  updateBucket: () => Promise<{ outs?: BucketOutputs }>,
-): Promise<{ outs?: BucketOutputs }> {
+): Promise<{ outs: BucketOutputs }> {
   const inputs = checked(ctx, news);
-  const update = async () => {
-    const { outs } = await updateBucket().catch((error: unknown) => {
-      throw withProperties(error, (outputs) => withOverwritten(outputs, olds));
-    });
-    return outs === undefined ? {} : { outs: withOverwritten(outs, olds) };
-  };
-  // Resent parameters would recreate a deleted bucket, and can overwrite settings.
   const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
   const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
+  // Resending parameters repeats the create call, which would recreate a deleted bucket. This read fails for one instead.
   if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
   if (olds.bucketMissing === true && isOwned(olds)) await warnOfUndeclaredSettings(ctx, inputs, olds);
   if (removesObjectLock(ctx, olds, news) && (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock)
     throw irreversibleLock(olds);
-  // A transfer turns emptyOnDelete off.
+  // Resent parameters can overwrite settings, and a transfer of ownership turns `emptyOnDelete` off.
   const isCurrent =
     olds.takeOwnershipFrom === news.takeOwnershipFrom &&
     !resends &&
     !isIncomplete(olds) &&
     !lostSetting(ctx, olds) &&
     sameValue(olds.settings, news.settings);
-  return isCurrent ? update() : applySettingsAfter(ctx, olds, inputs, update);
+  const writes = hasSettings && !isCurrent;
+  if (writes) await requireSupport(ctx, inputs);
+  const updated = await update(ctx, olds, news).catch((error: unknown) => {
+    const failure = withProperties(error, (outputs) => withOverwritten(outputs, olds));
+    throw writes ? withUnwrittenSettings(failure, managedFields(olds)) : failure;
+  });
+  const outs = withOverwritten(updated.outs, olds);
+  return { outs: writes ? await new SettingsWriter(ctx, olds, inputs, outs).writeAll() : outs };
+}
+
+/** Rejects a setting that the driver does not support, before the bucket is created or changed. */
+function requireSupport(ctx: RunContext, inputs: CheckedInputs): Promise<unknown> {
+  const { driver, name, settings = {} } = inputs;
+  const target = targetOf(ctx, inputs, name);
+  return requireCapabilities(ctx, driver, target, requiredCapabilities(settings), storeAddress(inputs));
+}
+
+/**
+ * A failed create or update stores the program's settings although it has not written them. The mark makes the retry do
+ * so.
+ */
+function withUnwrittenSettings(error: unknown, managed: readonly SettingField[]): unknown {
+  return withProperties(error, (outputs) => ({ ...outputs, __managedSettings: [...new Set(managed)] }));
 }
 
 /** The state with the settings that the store has. */
@@ -115,16 +149,9 @@ export async function refreshSettings(
   return olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds);
 }
 
+/** True if `emptyOnDelete` is set on an adopted bucket, where it has no effect. */
 function hasIdlePurge(inputs: Partial<BucketInputs>): boolean {
   return inputs.settings?.emptyOnDelete === true && !isUnknown(inputs.existingBucketId) && !isOwned(inputs);
-}
-
-function warnOfIdlePurge({ log }: RunContext, name: string): void {
-  log.warn(
-    "bucket",
-    name,
-    "settings.emptyOnDelete has no effect, because an adopted bucket is never deleted.",
-  );
 }
 
 function checkValues(ctx: RunContext, olds: Partial<BucketInputs>, news: BucketInputs) {
@@ -149,13 +176,14 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
   const id = existingBucketId ?? name;
   if (id === undefined || containsUnknown([id, settings, parent])) return [];
   const failures = new CheckFailures();
-  // A replacement is checked twice, and after an alias the first check has the name from the state.
+  // A replacement is checked twice. After a rename, its first `check` has declared the settings under the stored name, and
+  // that declaration must not count as another resource's.
   const former = stored && resourceOf(stored);
-  // After a rename, the bucket's parameters are still declared.
+  // `parameters` can set an expiry too. Declaring it keeps the delete of a renamed entry from reporting it as left behind.
   const byParameters = settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}).map(
     ({ field }) => field,
   );
-  // The first check also declared the new inputs for the bucket that is replaced.
+  // The first `check` of a replacement declared the new settings for the old bucket, which will never get them.
   if (stored?.name !== undefined && stored.name !== id) {
     for (const field of [...byParameters, ...declaredFields(settings)])
       ctx.settingWriters.withdraw({ driver, ids: [stored.name], field }, resourceOf(stored));
@@ -176,129 +204,6 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
   return failures.result(inputs).failures ?? [];
 }
 
-/** Runs a create or update, then writes the declared settings and removes those that are no longer declared. */
-export async function applySettingsAfter<Result extends { outs?: BucketOutputs }>(
-  ctx: RunContext,
-  olds: BucketOutputs | undefined,
-  inputs: CheckedInputs,
-  operation: () => Promise<Result>,
-): Promise<Result> {
-  const { name, driver, settings = {} } = inputs;
-  const declared = declaredFields(settings);
-  const managed = new Set(olds && managedFields(olds));
-  if (declared.length + managed.size === 0) return operation();
-  await requireCapabilities(
-    ctx,
-    driver,
-    targetOf(ctx, inputs, name),
-    requiredCapabilities(settings),
-    storeAddress(inputs),
-  );
-
-  const incomplete = (outputs: object) => ({ ...outputs, __managedSettings: [...managed] });
-  const result = await operation().catch((error: unknown) => {
-    throw withProperties(error, incomplete);
-  });
-  const { outs } = result;
-  if (!outs?.bucketId) throw new Error(`Bucket ${name} has no id after a successful operation.`);
-  const { bucketId } = outs;
-  if (settings.emptyOnDelete === true && !appliesTo(outs, "emptyOnDelete")) warnOfIdlePurge(ctx, name);
-
-  const client = (stackOwners?: string[]) =>
-    extensionClient(connect(ctx, driver), { ...targetOf(ctx, inputs, bucketId), stackOwners });
-  const wanted = toWire(settings, bucketId);
-  let overwritten: Overwritten = {};
-  const failed = (error: unknown, field?: SettingField) =>
-    new FailedResourceError(
-      errorText(explain(outs, error, field && { inputs, field })),
-      name,
-      incomplete(withOverwritten(outs, olds, overwritten)),
-      { cause: error },
-    );
-
-  // A bucket that this call has created has no earlier values. One that was missing may have any.
-  const isNew = olds === undefined && !isAdopted(outs);
-  const readOverwritten = async (written: readonly SettingField[]): Promise<void> => {
-    const fields = declared.filter(
-      (field) =>
-        written.includes(field) &&
-        field !== "emptyOnDelete" &&
-        (!managed.has(field) || olds?.bucketMissing === true),
-    );
-    if (isNew || fields.length === 0) return;
-    try {
-      const { settings: stored = wanted } = await client().getBucketSettings({ bucketId, fields });
-      const isProtected = inputs.protectData && isAdopted(outs);
-      overwritten = {
-        ...overwritten,
-        ...reportOverwritten(ctx, name, { fields, stored, wanted, isProtected }),
-      };
-    } catch (error) {
-      throw failed(error);
-    }
-  };
-
-  const applied = new AppliedSettings(olds && knownFields(ctx, olds, inputs), olds?.settings, bucketId);
-  const kept: SettingField[] = [];
-  const write = async (field: SettingField, value: WireSettings): Promise<void> => {
-    if (!declared.includes(field)) {
-      const own = settingOf({ ...outs, driver }, field);
-      const setting = { ...own, ids: [...own.ids, ...(await aliasesOf(ctx, { ...outs, driver }, bucketId))] };
-      // The setting has moved to another resource.
-      if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return;
-      if (ctx.settingWriters.mayBeSkipped(field, ctx.steps.of(identifyBucket(inputs)).options)) {
-        if (!kept.includes(field)) kept.push(field);
-        return;
-      }
-      ctx.settingWriters.recordRemoval(setting, resourceOf(inputs));
-    }
-    const request = { bucketId, fields: [field], settings: value, ...applied.before(field, declared) };
-    const send = (stackOwners?: string[]) => client(stackOwners).updateBucketSettings(request);
-    const isGuarded = inputs.protectData && !isOwned(outs);
-    const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
-    applied.note(field, value);
-    // An undeclared field that is still managed after a failure is reported as possibly in force.
-    if (declared.includes(field)) managed.add(field);
-    else if (value === wanted && settingTable[field].lasting !== undefined) managed.delete(field);
-    for (const warning of warnings) ctx.log.warn("bucket", name, warning);
-  };
-  // One call per field shows which ones a failed update wrote. Reverting the program must not remove the others.
-  const tryWrite = async (field: SettingField, value: WireSettings) => {
-    if (!(declared.includes(field) || managed.has(field)) || !appliesTo(outs, field)) return undefined;
-    try {
-      await ctx.settingWriters.lock.run(bucketId, () => write(field, value));
-      return undefined;
-    } catch (error) {
-      if (outcomeIsUnknown(error)) managed.add(field);
-      return { error, field };
-    }
-  };
-  // Turning emptyOnDelete off and taking access away protect data, so they depend on no other field.
-  const urgent = new Map([
-    ...(settings.emptyOnDelete === true ? [] : [["emptyOnDelete", wanted] as const]),
-    ...(olds === undefined ? [] : withdrawnAccess(olds, wanted, bucketId)),
-  ]);
-  await readOverwritten([...urgent.keys()]);
-  let failure;
-  for (const [field, value] of urgent) {
-    const outcome = await tryWrite(field, value);
-    failure ??= outcome;
-  }
-  const others = settingFields.filter((field) => urgent.get(field) !== wanted);
-  if (failure === undefined) await readOverwritten(others);
-  for (const field of others) failure ??= await tryWrite(field, wanted);
-  if (failure !== undefined) throw failed(failure.error, failure.field);
-  const outputs = withOverwritten(outs, olds, overwritten);
-  if (kept.length === 0) return { ...result, outs: outputs };
-  ctx.log.warn(
-    "bucket",
-    name,
-    `keeps ${kept.join(", ")}, because a resource that --target leaves out may declare it. To finish the change, run pulumi up without --target.`,
-  );
-  const pending = [...declared.filter((field) => managed.has(field)), ...kept];
-  return { ...result, outs: { ...outputs, __managedSettings: pending } };
-}
-
 /**
  * Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them.
  * A replacement that is not created yet does not count: if its create fails, no later run knows of the settings.
@@ -311,7 +216,7 @@ export function warnOfReleasedSettings(
   if (olds.bucketId === null) return;
   const unwritten: readonly string[] = settingFields.filter((field) => !managedFields(olds).includes(field));
   const declared = settingsInForce(olds.settings, olds.existingBucketId === undefined ? olds.parameters : {});
-  // A failed update has not removed these.
+  // The resource no longer declares these settings, but a failed update has left them in the store.
   const pending = managedFields(olds)
     .filter(
       (field) => settingTable[field].lasting !== undefined && !declaredFields(olds.settings).includes(field),
@@ -349,7 +254,7 @@ async function warnOfUndeclaredSettings(
       if (hasEffect(field, stored?.[field])) found.push({ field, path: `settings.${field}` });
     } catch (error) {
       if (!(error instanceof CosiError)) throw error;
-      // The store does not support the setting.
+      // A store that does not support the setting cannot have it.
       if (error.errorCode === "SettingRejected") continue;
       ctx.log.warn("bucket", olds.name, `could not be checked for undeclared settings. ${errorText(error)}`);
       break;
@@ -362,7 +267,7 @@ async function warnOfUndeclaredSettings(
   ctx.log.warn("bucket", olds.name, text);
 }
 
-/** Call before a delete: after a failed update, the store may still have `emptyOnDelete` on. */
+/** Call before a delete. If an update that turned `emptyOnDelete` off has failed, the store would still empty the bucket. */
 export async function syncEmptyOnDelete(
   ctx: RunContext,
   olds: BucketOutputs,
@@ -402,7 +307,7 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
     const reply = await extensionClient(connect(ctx, driver), target).getBucketSettings({ bucketId, fields });
     const stored = reply.settings ?? toWire({}, bucketId);
     const recorded = toWire(settings, bucketId);
-    // A refresh must not cancel a pending change that protects data.
+    // A failed update has not yet turned `emptyOnDelete` off in the store. That is no drift, and the state must keep it off.
     const pending = isDisablingEmptyOnDelete(olds) ? "emptyOnDelete" : undefined;
     const drifted = fields.filter((field) => field !== pending && !sameSetting(field, recorded, stored));
     const refreshed = { ...olds };
@@ -413,7 +318,8 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
       name,
       `${drifted.join(", ")} changed in the store. Run pulumi up to apply the program's settings.`,
     );
-    // Copying this value into the state would let a destroy delete the objects.
+    // If someone has turned `emptyOnDelete` on in the store, copying that into the state would let a destroy delete the
+    // objects.
     const copied = drifted.filter((field) => field !== "emptyOnDelete" || stored.emptyOnDelete !== true);
     return {
       ...refreshed,
@@ -439,26 +345,12 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
   }
 }
 
-/** The refresh may have read a stale value. If the program returns to it, an expiry or public access must still end. */
+/**
+ * True for an expiry or public access. A refresh may have read a stale value of such a setting. If the program then declares
+ * that same value, the update must still write it, or the store could keep the expiry or stay public.
+ */
 function mustBeRewritten(field: SettingField): boolean {
   return settingTable[field].lasting !== undefined;
-}
-
-/** The fields whose value in the state is the last one that was written. */
-function knownFields(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): SettingField[] {
-  const isCertain =
-    !isIncomplete(olds) &&
-    !lostSetting(ctx, olds) &&
-    !parametersChanged(olds, news) &&
-    olds.parametersUnsettled !== true &&
-    olds.takeOwnershipFrom === news.takeOwnershipFrom;
-  // The driver suspends versioning without reading it as enabled only if it knows that it was.
-  return declaredFields(olds.settings).filter(
-    (field) =>
-      appliesTo(olds, field) &&
-      (isCertain ||
-        (field === "versioning" && olds.settings?.versioning === true && news.settings?.versioning !== true)),
-  );
 }
 
 /** Reads settings before an update. @throws CosiError `BucketMissing`, even if `fields` is empty. */
@@ -479,29 +371,6 @@ async function readStored(
   }
 }
 
-function managedFields(olds: BucketOutputs): readonly SettingField[] {
-  return olds.__managedSettings ?? declaredFields(olds.settings);
-}
-
-function isIncomplete(olds: BucketOutputs): boolean {
-  return olds.__managedSettings !== undefined || olds.bucketMissing === true;
-}
-
-/**
- * True if another resource of this run may have taken away a setting that this one has had since an earlier run. It has
- * either removed the setting, or created the adopted bucket again, as `--replace` does for a lost bucket.
- */
-function lostSetting(ctx: RunContext, olds: BucketOutputs): boolean {
-  const { driver, existingBucketId } = olds;
-  const isRecreated =
-    existingBucketId !== undefined &&
-    ctx.records.bucketByName(driver, existingBucketId).createdBy !== undefined;
-  return declaredFields(olds.settings).some(
-    (field) =>
-      isRecreated || ctx.settingWriters.removedBy(settingOf(olds, field), resourceOf(olds)) !== undefined,
-  );
-}
-
 function removesObjectLock(ctx: RunContext, olds: BucketOutputs, { settings }: BucketInputs): boolean {
   return (
     managedFields(olds).includes("objectLock") &&
@@ -509,62 +378,5 @@ function removesObjectLock(ctx: RunContext, olds: BucketOutputs, { settings }: B
     !settings?.objectLock &&
     !ctx.settingWriters.mayBeSkipped("objectLock", ctx.steps.of(identifyBucket(olds)).options) &&
     ctx.settingWriters.declaredBy(settingOf(olds, "objectLock"), resourceOf(olds)) === undefined
-  );
-}
-
-function resourceOf(bucket: BucketInputs): ResourceId {
-  return identifyBucket(bucket).id;
-}
-
-function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): BucketSetting {
-  return { driver, ids: [name, bucketId ?? name], field };
-}
-
-/** On an adopted bucket, `emptyOnDelete` would change what its owner's delete does. */
-function appliesTo(bucket: Origin, field: SettingField): boolean {
-  return field !== "emptyOnDelete" || isOwned(bucket);
-}
-
-type Origin = Pick<BucketOutputs, "adopted" | "existingBucketId" | "takeOwnershipFrom">;
-
-function isAdopted({ adopted, existingBucketId }: Origin): boolean {
-  return adopted || existingBucketId !== undefined;
-}
-
-function explain(
-  bucket: BucketOutputs,
-  error: unknown,
-  write?: { inputs: CheckedInputs; field: SettingField },
-): unknown {
-  if (hasCode(error, status.INVALID_ARGUMENT)) {
-    const { reason } = error.details;
-    const advice =
-      write && reason.includes("adopt it with existingBucketId")
-        ? adoptionSteps(write.inputs, write.field)
-        : "Change or remove the setting, then run pulumi up.";
-    const masked = write ? withoutSetting(reason, write.inputs, write.field) : reason;
-    return new CosiError("SettingRejected", `Driver ${bucket.driver.driverName}: ${masked}. ${advice}`);
-  }
-  if (hasCode(error, status.ALREADY_EXISTS)) {
-    return new CosiError(
-      "DataProtected",
-      `Driver ${bucket.driver.driverName} ${error.details.reason}. The setting was not applied. Declare it in the ` +
-        "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
-    );
-  }
-  if (!hasCode(error, status.NOT_FOUND) || error.errorCode === "OtherOwner") return error;
-  const explanation = explanationOf(error);
-  return explanation === undefined
-    ? missingBucket(bucket)
-    : new CosiError(
-        "BucketMissing",
-        `Bucket ${bucket.bucketId ?? bucket.name} was not changed: ${explanation}.`,
-      );
-}
-
-function irreversibleLock({ name }: BucketOutputs): CosiError {
-  return new CosiError(
-    "IrreversibleSetting",
-    `Object lock cannot be disabled on bucket ${name}. Use objectLock: {} to remove only the default retention.`,
   );
 }

@@ -8,7 +8,7 @@ interface Declaration {
   readonly settings?: unknown;
 }
 
-/** The declarations that may have each setting. */
+/** For each setting, the buckets of the program that may declare it. */
 type Declarers = Partial<Record<SettingField, Declaration[]>>;
 
 const programs = new WeakMap<object, { readonly all: Declarers; readonly adopting: Declarers }>();
@@ -28,7 +28,7 @@ export async function sharedSettingsInput(bucket: Declaration): Promise<SettingF
     (program.all[field] ??= []).push(bucket);
     if (adopts) (program.adopting[field] ??= []).push(bucket);
   }
-  // Lets the program declare its later resources.
+  // Waits until the program's synchronous code has declared the remaining buckets.
   await Promise.resolve();
   const others = adopts ? program.all : program.adopting;
   const shared = settingFields.filter((field) => others[field]?.some((other) => other !== bucket));
@@ -37,7 +37,7 @@ export async function sharedSettingsInput(bucket: Declaration): Promise<SettingF
 
 function mayDeclare({ settings }: Declaration, field: SettingField): boolean {
   const { risk, group = field, impliedBy = field } = settingTable[field];
-  // Only a bucket's owner writes `emptyOnDelete`, so it never moves.
+  // Only a bucket's owner writes `emptyOnDelete`, so that setting never moves to another resource.
   if (risk === "purge") return false;
   if (pulumi.Output.isInstance(settings) || settings instanceof Promise) return true;
   return (readRecord(settings)[group] ?? readRecord(settings)[impliedBy]) !== undefined;

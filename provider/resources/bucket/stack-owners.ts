@@ -5,7 +5,10 @@ import { storeScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
 import type { CheckedInputs } from "./state";
 
-/** Changes an adopted bucket. The driver rejects a risky change unless one of this stack's owners created the bucket. */
+/**
+ * Sends a change of an adopted bucket together with the owner IDs of this stack. The driver rejects a risky change if the
+ * bucket has another owner. The call is then repeated with the IDs of the stack's claims, which need a read of the state.
+ */
 export async function withStackOwners<Result>(
   ctx: RunContext,
   inputs: CheckedInputs,
@@ -23,7 +26,7 @@ export async function withStackOwners<Result>(
   }
 }
 
-/** The owners that this run has seen. */
+/** The owner IDs of this stack that the run knows without a request: one for each Driver, and those of this resource. */
 function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucketId: string): string[] {
   const owners = [
     ownerOf(driver),
@@ -35,7 +38,7 @@ function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucket
   return [...new Set(owners)];
 }
 
-/** A claim's owner derives from the id of its CRD resource, which this update may be removing along with the claim. */
+/** The owner IDs of this stack's claims. They come from the state, because this update may be removing the last claim. */
 async function claimOwners(ctx: RunContext, inputs: CheckedInputs): Promise<string[]> {
   const state = await ctx.state.read();
   if (state === undefined) {

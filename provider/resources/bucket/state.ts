@@ -40,7 +40,7 @@ export interface BucketInputs
   driver: DriverReference;
   logicalName: string;
   parent?: string;
-  /** Filled in by check. */
+  /** The name sent to the driver, or the ID of an adopted bucket. `check` generates one if the program has none. */
   name?: string;
   /** The name was generated. Absent in old state. */
   nameComputed?: boolean;
@@ -49,9 +49,9 @@ export interface BucketInputs
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;
-  /** The program marked a setting as secret. A change alone is no update. */
+  /** The program marked a setting as secret. `diff` ignores this flag. */
   secretSettings?: boolean;
-  /** The Driver's `s3.endpoint` is not secret, so messages may show it. Never compared. */
+  /** The Driver's `s3.endpoint` is not secret, so messages may show it. `diff` ignores this flag. */
   plainEndpoint?: boolean;
   /** @default a change replaces the bucket */
   parametersChange?: ParametersChange;
@@ -66,7 +66,7 @@ export interface BucketInputs
   waitUntilReady?: boolean;
   readyTimeoutSeconds?: number;
   existingBucketId?: string;
-  /** In the state, the store has confirmed the transfer. */
+  /** The adopted bucket's former owner. The state has this input only once the store has confirmed the transfer. */
   takeOwnershipFrom?: string;
   bucketIdentifier?: Record<string, string>;
   revokeNotFound?: RevokeNotFound;
@@ -74,7 +74,7 @@ export interface BucketInputs
   protectData?: boolean;
   bucketClassName?: string;
   objects?: BucketObjects;
-  /** Added by check. It is an input because a destroy preview shows inputs and calls no provider. */
+  /** What a delete would do, as a sentence. `check` adds it as an input, because a destroy preview shows only inputs. */
   onDelete?: string;
 }
 
@@ -88,7 +88,7 @@ export interface CheckedInputs extends BucketInputs {
 export type BucketHistory = History<BucketInputs, BucketOutputs>;
 
 export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
-  /** `null` after an unconfirmed create. */
+  /** `null` if the outcome of the create is unknown, so the bucket may or may not exist. */
   bucketId: string | null;
   bucketInfo: BucketInfo | null;
   /** `nameAsId` adopted the bucket, so it is never deleted. */
@@ -155,7 +155,7 @@ export const inputKeys = [
 
 export type CreateOutcome = Pick<BucketOutputs, "bucketId" | "bucketInfo" | "adopted"> & BucketAccount;
 
-/** A bucket in the state. `check` receives only its inputs. */
+/** A bucket in the state. Its outputs are optional, because `check` receives only the stored inputs. */
 export type StoredBucket = BucketInputs & Partial<BucketOutputs> & Pick<BucketOutputs, "name" | "bucketId">;
 
 export type KnownBucket = CreateOutcome & { bucketId: string };

@@ -25,10 +25,14 @@ export function appAdvice(parent: unknown): { advice?: InputAdvice } {
   return isAppBucketUrn(parent) || isAppAccessUrn(parent) ? { advice: appBucketAdvice } : {};
 }
 
-/** Receives the masked reason for each retry. */
+/** Called before each retry of a driver call, with the reason, in which secrets are masked. */
 export type Retrying = (what: string) => void;
 
-/** @param bucket The bucket's id, or its name while the id is unknown. */
+/**
+ * Describes a driver call for its messages and its lock.
+ *
+ * @param bucket The bucket's id, or its name while the id is unknown.
+ */
 export function targetOf(
   ctx: RunContext,
   { name, driver, objects, parent }: CheckedInputs,

@@ -6,7 +6,7 @@ import { isRecord, isUnknown, tryParseJson } from "../../util/values";
 
 const maxInt32 = 2 ** 31 - 1;
 
-/** The settings for which both values are valid. */
+/** The boolean settings. They need no validation, because `true` and `false` are both valid. */
 type Switch = {
   [Key in keyof Settings]-?: Settings[Key] extends boolean | undefined ? Key : never;
 }[keyof Settings];
@@ -84,7 +84,7 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
           () => Boolean(rule.noncurrentVersionExpirationDays),
           "be combined with noncurrentVersionExpirationDays",
         );
-        // Source: Amazon S3, lifecycle configuration elements. Uploads and delete markers have no tags or size.
+        // Amazon S3 rejects these actions in a rule with a tag or size filter: uploads and delete markers have neither.
         for (const key of ["abortIncompleteMultipartUploadDays", "expiredObjectDeleteMarker"] as const) {
           expect(
             `${path}.${key}`,

@@ -48,7 +48,7 @@ export function createProvider(ctx: RunContext) {
 
     async update(_id, olds, news, history) {
       const result = await store.write(olds, news, history.options, () =>
-        updateInStore(ctx, olds, news, (current) => {
+        updateInStore(ctx, olds, news, (_ctx, current) => {
           // Changed parameters must not repeat the create call, which would recreate a dropped database.
           const updateDatabase = () => update(ctx, { ...current, parameters: news.parameters ?? {} }, news);
           return applySettingsAfter(

@@ -59,17 +59,19 @@ describe("a delete after the shell has changed the store's address [DATA-011]", 
       { type: "Driver", name: "store", args: driver },
       { type, name: "data", args, options: { deleteBeforeReplace: true } },
     ];
-    const run = (expected: string) => async (variables: Variables, options: Partial<Invocation> = {}) => {
-      const { status, output } = await stack.run({
-        command: "up",
-        program,
-        skipPreview: true,
-        variables: { ...variables, AWS_EC2_METADATA_DISABLED: "true" },
-        ...options,
-      });
-      assert.equal(status, expected, output);
-      return output;
-    };
+    const run =
+      (expected: string) =>
+      async (variables: Variables, options: Partial<Invocation> = {}) => {
+        const { status, output } = await stack.run({
+          command: "up",
+          program,
+          skipPreview: true,
+          variables: { ...variables, AWS_EC2_METADATA_DISABLED: "true" },
+          ...options,
+        });
+        assert.equal(status, expected, output);
+        return output;
+      };
     const [succeed, fail] = [run("succeeded"), run("failed")];
     await succeed(home);
     return { succeed, fail };
@@ -117,7 +119,10 @@ describe("a delete after the shell has changed the store's address [DATA-011]", 
     });
   }
 
-  async function holdersAmong<Server>(pair: Server[], has: (server: Server) => Promise<boolean>): Promise<string> {
+  async function holdersAmong<Server>(
+    pair: Server[],
+    has: (server: Server) => Promise<boolean>,
+  ): Promise<string> {
     const found = await Promise.all(pair.map(has));
     return ["home", "other"].filter((_, index) => found[index]).join(" ");
   }
@@ -135,10 +140,13 @@ describe("a delete after the shell has changed the store's address [DATA-011]", 
         async copy(Bucket, record) {
           const { TagSet } = await s3Client(home).getBucketTagging({ Bucket });
           await s3Client(other).createBucket({ Bucket });
-          if (record === "with record") await s3Client(other).putBucketTagging({ Bucket, Tagging: { TagSet } });
+          if (record === "with record")
+            await s3Client(other).putBucketTagging({ Bucket, Tagging: { TagSet } });
         },
         holders: (name) =>
-          holdersAmong([home, other], async (store) => (await administratorOf(store).buckets()).includes(name)),
+          holdersAmong([home, other], async (store) =>
+            (await administratorOf(store).buckets()).includes(name),
+          ),
       };
     });
 
@@ -162,9 +170,12 @@ describe("a delete after the shell has changed the store's address [DATA-011]", 
              FROM pg_database JOIN pg_roles ON pg_roles.oid = datdba WHERE datname = '${name}'`,
           );
           if (record === "with record") await otherAdmin.query(String(statement));
-          await otherAdmin.query(`CREATE DATABASE ${name}${record === "with record" ? ` OWNER "${String(owner)}"` : ""}`);
+          await otherAdmin.query(
+            `CREATE DATABASE ${name}${record === "with record" ? ` OWNER "${String(owner)}"` : ""}`,
+          );
         },
-        holders: (name) => holdersAmong([admin, otherAdmin], async (each) => (await each.databases(name)) > 0),
+        holders: (name) =>
+          holdersAmong([admin, otherAdmin], async (each) => (await each.databases(name)) > 0),
       };
     });
 

@@ -47,6 +47,9 @@ module.exports = function declare(declarations) {
   };
   for (const { type, id, name, args, options } of declarations) {
     const Resource = classes[type] ?? type.split(".").reduce((module, key) => module[key], cosi);
-    resources.set(id ?? name, new Resource(name.split("/").at(-1), resolve(args), withBucketTrigger(resolve(options))));
+    resources.set(
+      id ?? name,
+      new Resource(name.split("/").at(-1), resolve(args), withBucketTrigger(resolve(options))),
+    );
   }
 };

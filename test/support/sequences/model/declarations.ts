@@ -104,7 +104,12 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
       ];
     });
     return [
-      declaration("objectstorage.BucketClaim", bucket, { ...source, deletionPolicy, protectData, settings }, { bucketTrigger: bucket.trigger }),
+      declaration(
+        "objectstorage.BucketClaim",
+        bucket,
+        { ...source, deletionPolicy, protectData, settings },
+        { bucketTrigger: bucket.trigger },
+      ),
       ...accesses,
     ];
   }
