@@ -36,6 +36,7 @@ import { policyInput, warnOfRetainInProgram } from "./retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "./settings";
 import { ownedBucket, type BucketInputs, type BucketOutputs } from "./state";
 import { dataNoun, describeStore } from "./store-name";
+import type { Secrets } from "./target";
 
 type Step = DeleteStep<BucketInputs, BucketOutputs>;
 
@@ -143,12 +144,14 @@ async function deleteOrRetain(
     if (byPolicy.reason !== "inUse" || hasAccount(outputs)) await retain(ctx, outputs, objects);
     return byPolicy;
   }
-  const store = await matchRespondingStore(ctx, outputs);
+  const secrets = await objects.lifecycle?.driverSecrets("delete");
+  // A class of cosi-2020-07 can send its own store keys with the delete. The driver may then have none for this question.
+  const store = Object.keys(secrets ?? {}).length > 0 ? undefined : await matchRespondingStore(ctx, outputs);
   const decision = decideDeletion({ ...facts, store });
   if (decision.action === "reject") throw storeMovingError(outputs);
   if (decision.reason === "copy") await retain(ctx, outputs, objects);
   if (decision.action === "retain") return decision;
-  const isDeleted = await deleteInBackend(ctx, outputs, objects.lifecycle);
+  const isDeleted = await deleteInBackend(ctx, outputs, objects.lifecycle, secrets);
   if (isDeleted && (store === "otherAddress" || store === "leftoverRecord"))
     warnOfPossibleOriginal(ctx, outputs);
   return decision;
@@ -159,6 +162,7 @@ async function deleteInBackend(
   ctx: RunContext,
   outputs: BucketOutputs,
   lifecycle: BucketLifecycle | undefined,
+  secrets: Secrets | undefined,
 ): Promise<boolean> {
   const { bucketId, issued } = outputs;
   const bucket =
@@ -174,7 +178,7 @@ async function deleteInBackend(
     return false;
   }
   await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
-  await deleteBucket(ctx, outputs, bucket, { secrets: await lifecycle?.driverSecrets("delete"), retrying });
+  await deleteBucket(ctx, outputs, bucket, { secrets, retrying });
   return true;
 }
 

@@ -73,7 +73,13 @@ const models: readonly Model[] = [
     }),
     greenfield: {
       up: ["DriverCreateBucket", "DriverGrantBucketAccess"],
-      destroy: ["DriverGetInfo", "ListAccounts", "DriverRevokeBucketAccess", "DriverDeleteBucket"],
+      destroy: [
+        "DriverGetInfo",
+        "ListAccounts",
+        "DriverRevokeBucketAccess",
+        "DriverGetInfo",
+        "DriverDeleteBucket",
+      ],
       bound: boundClaim,
       secret: "photos",
     },
@@ -97,7 +103,7 @@ const models: readonly Model[] = [
     otherKeys: { protocol: /^s3$/ },
     greenfield: {
       up: ["CreateBucket", "GrantBucketAccess"],
-      destroy: ["RevokeBucketAccess", "DeleteBucket"],
+      destroy: ["RevokeBucketAccess", "GetCapabilities", "DeleteBucket"],
       bound: ["BucketRequest photos", "Bucket bucket-photos-shop", ...boundAccess],
       secret: "photos-creds",
       bindings: ["bucket-photos-shop", "bucketaccess-web-shop:shop/photos"],
@@ -125,7 +131,7 @@ const models: readonly Model[] = [
     otherKeys: { protocol: /^s3$/, signatureVersion: /^V4$/, userName: /./ },
     greenfield: {
       up: ["CreateBucket"],
-      destroy: ["DeleteBucket"],
+      destroy: ["GetCapabilities", "DeleteBucket"],
       bound: ["Bucket photos", "BucketContent gold-<uid>"],
       secret: "photos-creds",
     },

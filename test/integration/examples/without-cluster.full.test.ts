@@ -176,6 +176,7 @@ describe("the without-cluster example, on a real store", function () {
           "DriverGetInfo",
           "ListAccounts",
           "DriverRevokeBucketAccess",
+          "DriverGetInfo",
           "DriverDeleteBucket",
         ]);
       });
