@@ -46,6 +46,8 @@ export function permissionsIn(statements: readonly PolicyStatement[], bucket: st
   const scopesOf = (effect: string, action: string) =>
     statements
       .filter((statement) => statement["Effect"] === effect && hasAction(statement, `s3:${action}`))
+      // Ceph 16 ignores a statement with `NotAction`, so such a denial may take nothing away.
+      .filter((statement) => effect === "Allow" || statement["NotAction"] === undefined)
       .flatMap((statement) => scopesIn(statement, bucket, action.includes("Object")));
   const isWhole = ({ objects, isConditional }: Scope) => objects === "*" && !isConditional;
   const permissions = new Map<string, BucketPermission>();
@@ -133,20 +135,32 @@ function scopesIn(
   const includesBucket = (Effect === "Allow") === (NotResource === undefined);
   const covered = (resources: unknown) =>
     textsIn(resources).flatMap((resource): Scope[] => {
-      const [name = "", ...path] = resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").split("/");
-      // A policy variable has a value only during a request.
-      const pattern = name.replace(/\$\{[^}]*\}/g, "*");
-      const objects = path.length > 0 ? path.join("/").replace(/\*+/g, "*") : undefined;
-      const applies = isOnObjects
-        ? objects !== undefined || name.endsWith("*")
-        : objects === undefined || (objects === "*" && includesBucket);
-      if (!applies || !matches(pattern, bucket)) return [];
-      return [{ objects: objects ?? "*", isConditional: hasCondition || pattern !== name }];
+      const path = resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").replace(/\*+/g, "*");
+      const [name = ""] = path.split("/");
+      const isConditional = hasCondition || withoutVariables(name) !== name;
+      if (isOnObjects) return objectPatterns(path, bucket).map((objects) => ({ objects, isConditional }));
+      const applies = path === name || (path === `${name}/*` && includesBucket);
+      return applies && matches(withoutVariables(name), bucket) ? [{ objects: "*", isConditional }] : [];
     });
   if (NotResource === undefined) return covered(Resource);
   const exceptions = covered(NotResource);
   if (exceptions.some(({ objects }) => objects === "*")) return [];
   return [{ objects: "*", isConditional: hasCondition || exceptions.length > 0 }];
+}
+
+/** The objects of the bucket that a resource names. A wildcard can stand for the slash, so `*.txt` names some of each bucket. */
+function objectPatterns(path: string, bucket: string): string[] {
+  const [start = ""] = /^[^/]*\/?/.exec(path) ?? [];
+  const patterns = [...start.matchAll(/[*?/]/g)].flatMap(({ 0: symbol, index }) => {
+    const [end, rest] = symbol === "*" ? [index + 1, index] : [index, index + 1];
+    return matches(withoutVariables(path.slice(0, end)), bucket) ? [path.slice(rest)] : [];
+  });
+  return patterns.includes("*") ? ["*"] : patterns;
+}
+
+/** A policy variable has a value only during a request. */
+function withoutVariables(name: string): string {
+  return name.replace(/\$\{[^}]*\}/g, "*");
 }
 
 /** Matches `*` and `?`. A regular expression could take exponential time on a foreign policy. */

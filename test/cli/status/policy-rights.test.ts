@@ -45,6 +45,12 @@ describe("the rights that a policy gives on the bucket photos", () => {
       [{ Effect: "Allow", Action: "s3:*", NotResource: arn("photos/*") }],
       "list, configure",
     ],
+    ["a wildcard that includes the slash", [allow("s3:GetObject", "*.txt")], "read *.txt"],
+    [
+      "a denial with NotAction",
+      [allow("s3:GetObject", "photos/*"), deny(undefined, "*", { NotAction: "s3:Put*" })],
+      "read",
+    ],
     ["NotAction", [allow(undefined, "photos/*", { NotAction: ["s3:Put*", "s3:Delete*"] })], "list, read"],
     ["NotResource", [{ Effect: "Allow", Action: "s3:GetObject", NotResource: arn("logs/*") }], "read"],
     ["an excluded bucket", [{ Effect: "Allow", Action: "s3:GetObject", NotResource: arn("photos/*") }], ""],
