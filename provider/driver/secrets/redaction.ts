@@ -115,7 +115,8 @@ function redactMessage(
     if (value === undefined) continue;
     if (isSecret(registry, field)) {
       // A message under `debug_redact` only may hold secrets. Masking all its strings would garble other output.
-      const isMixed = field.fieldKind === "message" && field.proto.options?.debugRedact === true;
+      const isMixed =
+        field.fieldKind !== "map" && field.message !== undefined && field.proto.options?.debugRedact === true;
       if (!isMixed) collectStrings(value, secrets);
       result[field.jsonName] = "[secret]";
     } else {
