@@ -28,6 +28,10 @@ const methods = ["tried", "read from the store", "not checked"] as const;
 export function judgeRights(access: StoredAccess, observed: Observation | undefined): Judgement {
   const { rights: compared } = observed ?? {};
   const isCompared = compared !== undefined && !isUnchecked(compared) && observed?.key !== "missing";
+  // The conditions of an added policy are not read. A store whose policies cannot be compared has no conditions.
+  const { found = [], unchecked = [] } = observed?.extras ?? {};
+  const mayHaveOthers =
+    found.some(({ kind }) => ["group", "policy"].includes(kind)) || (isCompared && unchecked.length > 0);
   const [findings, notes, checks]: [Finding[], string[], Check[]] = [[], [], []];
   for (const [index, { id, shown: bucket }] of bucketsOf(access).entries()) {
     const granted = observed?.granted?.[index];
@@ -36,32 +40,24 @@ export function judgeRights(access: StoredAccess, observed: Observation | undefi
       checks.push({ bucket, statement: "rights", method, detail: "the account's own rights" });
       continue;
     }
-    const judged = judgeEach(id, granted, observed?.publicAccess?.responses[index], { isCompared });
+    const judged = judgeEach(id, granted, observed?.publicAccess?.responses[index], { isCompared }).map(
+      (one): JudgedRight =>
+        mayHaveOthers && one.deniedBy?.length === 0 ? { right: one.right, method: "not checked" } : one,
+    );
     for (const method of methods) {
       const detail = namesOf(judged.filter((one) => one.method === method));
       if (detail !== "") checks.push({ bucket, statement: "rights", method, detail });
     }
 
-    const declarations = access.declarations[index] ?? [];
-    const isDeclared = ({ right }: JudgedRight) =>
-      declaredPolicies(declarations)
-        .map((policy) => denialsIn(policy, id, right, granted))
-        .some(({ certain, possible }) => certain.length + possible.length > 0);
-    const byPolicy = judged.filter(({ deniedBy = [] }) => deniedBy.length > 0);
-    const declared = byPolicy.filter(isDeclared);
-    if (declared.length > 0)
-      notes.push(
-        `The program's policy of bucket ${bucket} denies the key these rights: ${namesOf(declared)}.`,
-      );
-    const undeclared = byPolicy.filter((one) => !declared.includes(one));
-    if (undeclared.length > 0)
-      findings.push(finding(bucket, describeDenial(bucket, undeclared, declarations)));
+    const ofPolicy = judgePolicy({ id, bucket }, granted, judged, access.declarations[index] ?? []);
+    findings.push(...ofPolicy.findings);
+    notes.push(...ofPolicy.notes);
     const unexplained = judged.filter(({ deniedBy }) => deniedBy?.length === 0);
     // Rights that the account's own policy has lost are a finding already.
     if (unexplained.length > 0 && !(isCompared && compared.lost.length > 0)) {
       const message =
         `The store denies the key these rights on bucket ${bucket}: ${namesOf(unexplained)}. The bucket policy does not ` +
-        "explain that. Look for a denial in the account's other policies and groups, and remove it.";
+        "explain that. Undo the account's restriction in the store, or change rotation.trigger and run `pulumi up`.";
       findings.push(finding(bucket, message));
     }
   }
@@ -103,6 +99,30 @@ function judgeEach(
     const isClear = isCompared && certain.length + possible.length === 0;
     return { right, method: isClear ? "read from the store" : "not checked" };
   });
+}
+
+/** A denial that the program declares gets a note. */
+function judgePolicy(
+  { id, bucket }: { readonly id: string; readonly bucket: string },
+  granted: GrantedRights,
+  judged: readonly JudgedRight[],
+  declarations: readonly Entry[],
+): Omit<Judgement, "checks"> {
+  const isDeclared = ({ right }: JudgedRight) =>
+    declaredPolicies(declarations)
+      .map((policy) => denialsIn(policy, id, right, granted))
+      .some(({ certain, possible }) => certain.length + possible.length > 0);
+  const denied = judged.filter(({ deniedBy = [] }) => deniedBy.length > 0);
+  const declared = denied.filter(isDeclared);
+  const undeclared = denied.filter((one) => !declared.includes(one));
+  return {
+    findings:
+      undeclared.length === 0 ? [] : [finding(bucket, describeDenial(bucket, undeclared, declarations))],
+    notes:
+      declared.length === 0
+        ? []
+        : [`The program's policy of bucket ${bucket} denies the key these rights: ${namesOf(declared)}.`],
+  };
 }
 
 function describeDenial(

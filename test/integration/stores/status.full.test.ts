@@ -1,3 +1,5 @@
+import assert from "node:assert/strict";
+import { iamClient } from "../../../tools/local/stores/clients";
 import { useStatusStack } from "../../support/cli/status-stack";
 import { testDenials, testRecreatedBucket, testSeaweedfsActions } from "../../support/cli/status-statements";
 
@@ -11,6 +13,21 @@ describe("the statements of pulumi-cosi status on further stores, with a simulat
     testDenials(stack);
     testRecreatedBucket(stack, "Retain");
     testSeaweedfsActions(stack, { isOld: true });
+
+    it("reports a key that has lost its policy, which only a request shows, and its advice works", async () => {
+      const { store, up, status, outputsOf } = stack;
+      await up();
+      const UserName = String((await outputsOf("app"))["accountId"]);
+      const policy = { UserName, PolicyName: "cosi-access" };
+      const { PolicyDocument = "" } = await iamClient(store()).getUserPolicy(policy);
+      const elsewhere = PolicyDocument.replaceAll(`:::${stack.bucket()}`, ":::other");
+      await iamClient(store()).putUserPolicy({ ...policy, PolicyDocument: elsewhere });
+      const { verdict, findings } = await status();
+      assert.equal(verdict, "1 app:denied-rights");
+      assert.match(findings[0]?.message ?? "", /change rotation\.trigger/);
+      await up(undefined, { app: { rotation: { trigger: 1 } } });
+      assert.equal((await status()).verdict, "0");
+    });
   });
 
   describe("on Ceph", () => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { s3Client } from "../../../tools/local/stores/clients";
+import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { useStatusStack } from "../../support/cli/status-stack";
 import {
   methodsOf,
@@ -103,9 +103,27 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
 
   describe("on Ceph", () => {
     const stack = useStatusStack("ceph");
-    const { store, bucket, up, status } = stack;
+    const { store, bucket, up, status, outputsOf, application } = stack;
     testNamedDenial(stack, "");
     testFullQuota(stack);
+
+    it("adds no finding for an accepted policy that admits the key only from other addresses", async () => {
+      await up();
+      const Condition = { NotIpAddress: { "aws:SourceIp": "192.0.2.0/24" } };
+      await iamClient(store()).putUserPolicy({
+        UserName: String((await outputsOf("app"))["accountId"]),
+        PolicyName: "cluster-only",
+        PolicyDocument: policyOf(bucket(), ["ListBucket"], { Principal: undefined, Condition }),
+      });
+      await assert.rejects((await application()).listObjectsV2({ Bucket: bucket() }), {
+        name: "AccessDenied",
+      });
+      const { verdict, unchecked } = await status("--allow", "extra-policy:cluster-only");
+      assert.deepEqual(
+        [verdict, unchecked.map(({ reason }) => reason)],
+        ["0", ["the store denies it a listing of the bucket"]],
+      );
+    });
 
     it("finds by a request what no policy shows, which is a note unless the program says publicRead: false", async () => {
       await up();
