@@ -12,7 +12,7 @@ import { dependencyDiagram, orderDiagram, type Diagram } from "./diagram";
 import { renderMermaid } from "./mermaid";
 import { readResources } from "./resources";
 import { buildGraph, type StackGraph } from "./stack-graph";
-import { renderSvg } from "./svg";
+import { maxSvgBoxes, renderSvg } from "./svg";
 
 const help = `Usage: pulumi-cosi graph [options] [file | - | -- <pulumi arguments>]
 
@@ -28,7 +28,7 @@ Examples:
 
 Options:
   --stack <name>         The stack (default: the current one)
-  --format mermaid|svg   Output format (default: mermaid)
+  --format mermaid|svg   Output format (default: mermaid). An SVG has at most ${maxSvgBoxes} boxes
   --out <file>           Output file (default: standard output)
   --access               Draw who may do what: Secrets, keys with their rights, and buckets
   --order                Draw only the destroy steps

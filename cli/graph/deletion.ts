@@ -22,7 +22,7 @@ export interface DeletedResource {
   readonly deleted: ReadonlySet<string>;
 }
 
-/** @param noun `bucket` or `deployment`. */
+/** @param noun `bucket`, `database` or `deployment`. */
 export function describeDeletion(role: Role, resource: DeletedResource, noun: string): Deletion {
   const option = retainingOption(resource.state, resource.deleted);
   if (option !== undefined) return { effect: "keeps", text: `retained (option ${option})` };

@@ -37,10 +37,8 @@ export interface Diagram {
 }
 
 /** Draws the dependencies. A full box shows what a destroy does to it, and in which step. */
-export function dependencyDiagram(
-  { nodes, edges, more }: CollapsedGraph,
-  style: "full" | "compact" = "full",
-): Diagram {
+export function dependencyDiagram(graph: CollapsedGraph, style: "full" | "compact" = "full"): Diagram {
+  const { nodes, edges, more } = style === "full" ? graph : withSharedClassesNamed(graph);
   const ids = new Map(nodes.map(({ id }, index) => [id, `n${index + 1}`]));
   const frames = new Map<string, Frame>();
   const boxes = nodes.map((node): Box => {
@@ -66,6 +64,27 @@ export function dependencyDiagram(
       const [start, end] = [ids.get(from), ids.get(to)];
       return start === undefined || end === undefined ? [] : [{ from: start, to: end, label }];
     }),
+  };
+}
+
+/** The arrows from a class to several accesses would cross those from the claims, so the accesses name it instead. */
+function withSharedClassesNamed(graph: CollapsedGraph): CollapsedGraph {
+  const nodes = new Map(graph.nodes.map((node) => [node.id, node]));
+  const ofClasses = graph.edges.filter(
+    ({ from, to }) => nodes.get(from)?.role === "class" && nodes.get(to)?.role === "access",
+  );
+  const shared = [...Map.groupBy(ofClasses, ({ from }) => from).values()]
+    .filter(({ length }) => length > 1)
+    .flat();
+  for (const { from, to } of shared) {
+    const access = nodes.get(to);
+    if (access)
+      nodes.set(to, { ...access, details: [...access.details, `class ${nodes.get(from)?.name ?? ""}`] });
+  }
+  return {
+    ...graph,
+    nodes: [...nodes.values()],
+    edges: graph.edges.filter((edge) => !shared.includes(edge)),
   };
 }
 
@@ -98,6 +117,8 @@ function compactLinesOf(node: Node, more: string | undefined): string[] {
   const lines = linesOf(
     {
       ...node,
+      // Without frames, only its case would tell the Kubernetes object from the bucket at the store.
+      kind: node.kind === "Bucket" ? "Bucket object" : node.kind,
       name,
       details: place === undefined ? details : [place, ...details],
       account: undefined,

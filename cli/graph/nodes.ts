@@ -6,7 +6,7 @@ import { isRecord } from "../../provider/util/values";
 import { isControlled } from "../review/controller";
 import { waitingKeys } from "../review/old-keys";
 import type { PlannedState } from "../review/preview";
-import { driverOf, isAccessType, isDataType } from "../review/resources";
+import { driverOf, hasBundledDriver, isAccessType, isDataType } from "../review/resources";
 import { hiddenOrValue, knownProperties, readable, readableText } from "../review/values";
 import { describeDeletion } from "./deletion";
 import { roleOf, type Members } from "./membership";
@@ -32,7 +32,7 @@ export function nodeOf(
   const actor = account ?? object;
   const identity = objectName(object.state.inputs);
   const change = changeOf(head, all);
-  const noun = head.type.endsWith(":Deployment") ? "deployment" : "bucket";
+  const noun = nounOf(head);
   const isBackendObject = role === "bucket" || kind === "account";
   const step = steps.get(actor.urn);
   // A controller-mode claim has no separate bucket node.
@@ -46,7 +46,7 @@ export function nodeOf(
   return {
     id: head.urn,
     role,
-    kind,
+    kind: role === "bucket" ? noun : kind,
     name: isBackendObject ? (backendId(actor) ?? head.name) : (identity.name ?? head.name),
     namespace:
       isBackendObject || isClusterScoped(role) ? undefined : (identity.namespace ?? namespaceAmong(all)),
@@ -66,6 +66,12 @@ export function nodeOf(
         : describeDeletion(actsAs, { state: onUpdate, isPlanned: false, deleted: deleted.now }, noun),
     onDestroy: change === "deleted" || step === undefined ? undefined : { ...onDestroy, step },
   };
+}
+
+/** Only the bundled driver's deployments are known to be databases. */
+function nounOf({ type, urn, state }: GraphResource): string {
+  if (!type.endsWith(":Deployment")) return "bucket";
+  return hasBundledDriver(state) || urn.includes(":AppDatabase$") ? "database" : "deployment";
 }
 
 function isAccount({ type }: GraphResource): boolean {

@@ -1,3 +1,4 @@
+import { InputError } from "../input";
 import type { Diagram } from "./diagram";
 import { computeLayout, metrics, widthOf, type Direction, type Layout, type Point } from "./layout";
 
@@ -45,6 +46,7 @@ const colours = ({ page, ink, soft, line, box, store, workload, good, care, bad 
 const style = `
   text { font-size: ${metrics.text}px; font-family: ui-monospace, SFMono-Regular, Menlo, Consolas, "DejaVu Sans Mono", monospace; }
   .title { font-weight: bold; }
+  .label { text-anchor: middle; }
   .loss, .changed { stroke-width: 2; }
   .created, .replaced, .deleted { stroke-width: 3; }
   .changed { stroke-dasharray: 4 2; }
@@ -58,8 +60,17 @@ const style = `
 /** Approximate width of a documentation page. Wider images are scaled down. */
 const pageWidth = 1000;
 
-/** Renders a self-contained SVG without scripts or external resources. */
+/** The time for a layout grows nearly with the square of this number, and no signal can interrupt it. */
+export const maxSvgBoxes = 400;
+
+/** Renders a self-contained SVG without scripts or external resources. @throws InputError */
 export function renderSvg(diagram: Diagram): string {
+  if (diagram.boxes.length > maxSvgBoxes) {
+    throw new InputError(
+      `The picture has ${diagram.boxes.length} boxes, and --format svg draws at most ${maxSvgBoxes}. Use --format ` +
+        "mermaid. Without --all and --access, similar resources share a box, and --order draws one box per step.",
+    );
+  }
   const { direction, ...layout } = narrowLayout(diagram);
   const { width, height, frames, boxes, arrows } = layout;
   const size = `width="${width}" height="${height}" viewBox="0 0 ${width} ${height}"`;
@@ -82,11 +93,11 @@ export function renderSvg(diagram: Diagram): string {
       );
     }),
     ...arrows.map(({ label, at }) => {
-      const x = at.x - widthOf(label) / 2;
-      const y = at.y + metrics.text / 3;
+      // The width of the text depends on the viewer's font. A label on a horizontal arrow would leave a gap in it.
+      const y = direction === "LR" ? at.y - 6 : at.y + metrics.text / 3;
       return (
-        textBackground(label, x, y) +
-        `<text class="label" x="${round(x)}" y="${round(y)}">${escaped(label)}</text>`
+        textBackground(label, at.x - widthOf(label) / 2, y) +
+        `<text class="label" x="${round(at.x)}" y="${round(y)}">${escaped(label)}</text>`
       );
     }),
     "</svg>",

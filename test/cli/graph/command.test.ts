@@ -46,7 +46,7 @@ describe("pulumi-cosi graph", () => {
     const { out } = await graph(["-", "--compact"], claims);
     assert.match(out, /"bucket photos<br\/>at rgw.example.com<br\/>destroy: DELETES it; blocked by protect"/);
     assert.match(out, /"bucket kept<br\/>at rgw.example.com<br\/>destroy: keeps it"/);
-    assert.match(out, /"BucketAccess kept<br\/>namespace shop".*classDef loss/s);
+    assert.match(out, /"BucketAccess kept<br\/>namespace shop<br\/>class keys".*classDef loss/s);
     assert.doesNotMatch(out, /bucket-photos|ba-photos|destroy \d|subgraph/);
   });
 

@@ -137,6 +137,25 @@ describe("a diagram of 100 claims", () => {
   });
 });
 
+describe("a compact diagram", () => {
+  const compact = (text: string) => dependencyDiagram(collapseSimilar(graphOf(text)), "compact");
+
+  it("names a class in the boxes of the accesses that share it, instead of drawing crossing arrows", () => {
+    const { boxes, arrows } = compact(stateOf(hundred.slice(0, 2)));
+    assert.equal(boxes.filter(({ lines }) => lines.includes("class keys")).length, 2);
+    assert.equal(arrows.length, boxes.length - 1);
+  });
+
+  it("calls a deployment a database only if the bundled driver creates it", () => {
+    const urn = "urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Deployment::orders";
+    const titles = [{ postgres: { host: "db" } }, { driverName: "charts.example.com" }].map((driver) => {
+      const resources = [{ urn, custom: true, inputs: { driver } }];
+      return compact(JSON.stringify({ deployment: { resources } })).boxes[0]?.lines[0];
+    });
+    assert.deepEqual(titles, ["database orders", "deployment orders"]);
+  });
+});
+
 describe("the frame of a store", () => {
   const service = { namespace: "storage", name: "main", port: 9000 };
   const secret = {
@@ -183,6 +202,29 @@ describe("an SVG diagram", () => {
       }
     });
   }
+
+  it("is rejected at once above its size limit, with the formats that work", () => {
+    assert.throws(
+      () => renderSvg(whole(stateOf(hundred))),
+      /has 503 boxes.* at most 400\. Use --format mermaid/,
+    );
+  });
+
+  it("centres a label above a horizontal arrow, which it would otherwise interrupt", () => {
+    const box = {
+      lines: ["box"],
+      shape: "object",
+      change: undefined,
+      losesData: false,
+      frame: undefined,
+    } as const;
+    const boxes = ["a", "b"].map((id) => ({ ...box, id }));
+    const svg = renderSvg({ title: "", frames: [], boxes, arrows: [{ from: "a", to: "b", label: "holds" }] });
+    const [, arrowY] = /class="arrow" d="M\S+ ([\d.]+)/.exec(svg) ?? assert.fail(svg);
+    const [, top, height] =
+      /class="page" x="\S+ y="([\d.]+)" \S+ height="(\d+)"/.exec(svg) ?? assert.fail(svg);
+    assert.ok(Number(top) + Number(height) < Number(arrowY) - 1);
+  });
 
   it("escapes names", () => {
     const evil = `<script>alert("x")</script>&amp;'\u0007]]>`;
