@@ -54,6 +54,7 @@ export function secretLocation(
     kubernetes,
     namespace,
     name: args.secretName ?? logicalName,
+    ...(args.secretName === undefined ? { isDefaultName: true } : {}),
     ...select(args, ["restartWorkloads"]),
   };
 }

@@ -1,8 +1,8 @@
 // A new `rotation.trigger` revokes the old key even if Pods still use it. This file warns of that in the preview. A
 // preview does not contact the cluster, so the warning rests on the workloads in the stack's state.
 import { checksumAnnotation } from "../kubernetes/names";
-import { describe, secretKind } from "../kubernetes/object";
-import type { AccessRecord, WorkloadSecret } from "../run/access-records";
+import { describe, secretKind, type ObjectReference } from "../kubernetes/object";
+import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { ExportedState } from "../run/stack-state";
 import { withCode } from "../util/errors";
@@ -15,7 +15,7 @@ import { isTriggered, type RotationSchedule } from "./waiting-key";
  */
 export async function warnOfCutOff(
   ctx: RunContext,
-  { secret, replaced }: AccessRecord,
+  { secret, component = "", replaced }: AccessRecord,
   rotation: RotationSchedule | undefined,
 ): Promise<void> {
   if (secret === undefined || replaced === undefined || replaced.adopted) return;
@@ -23,9 +23,11 @@ export async function warnOfCutOff(
   // A program that sets `whenInUse` or an overlap has already chosen what happens to Pods with the old key.
   if (rotation?.whenInUse !== undefined || (rotation?.overlapHours ?? 0) !== 0) return;
   const state = await ctx.state.read();
-  if (state !== undefined && rollsOutAll(state, secret)) return;
+  // The workloads use the Secret in the state, even if this update moves it.
+  const used = (await ctx.state.secretOf(component)) ?? secret;
+  if (state !== undefined && rollsOutAll(state, used)) return;
   const text =
-    `Workloads that use ${describe(secretKind, secret)} without its podAnnotations will lose access, unless they ` +
+    `Workloads that use ${describe(secretKind, used)} without its podAnnotations will lose access, unless they ` +
     "restart or reload it within two minutes, because a new rotation.trigger also revokes a key that is in use. To " +
     "restart them in this update, set restartWorkloads.";
   ctx.log.warn("access", replaced.account.label, withCode("RestartNeeded", text));
@@ -35,7 +37,7 @@ export async function warnOfCutOff(
  * True if the stack has workloads that name the Secret, and all of them have its `podAnnotations`. The new key changes
  * the checksum in those annotations, so Kubernetes replaces the Pods before the old key is revoked.
  */
-function rollsOutAll(state: ExportedState, secret: WorkloadSecret): boolean {
+function rollsOutAll(state: ExportedState, secret: ObjectReference): boolean {
   const checksum = state.surroundingsOfSecret(secret)?.checksum;
   const marks = [checksumAnnotation(secret.name), ...(checksum ? [checksum] : [])];
   const workloads = state.workloadsMentioning(secret.name);

@@ -11,12 +11,12 @@ import { listUsedSecrets } from "../keys/secret-users";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { secretKind } from "../kubernetes/object";
 import type { SecretTarget } from "../kubernetes/target";
+import type { AccessRecord, KeyNotes } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { firstAccountOf, type DriverAccess, type DriverResource } from "../run/resource-id";
 import type { History } from "../run/steps";
 import { CosiError, withCode } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
-import { findStoredSecret } from "./secret-target";
 
 /**
  * Finds the first name of a renamed component's Secret when Pulumi passes `check` no state. That happens under
@@ -33,9 +33,29 @@ export async function recoverSecretName(ctx: RunContext, component: string): Pro
     .find((first) => first !== splitUrn(component)[1]);
   // An export starts the CLI, so a component without any sign of a rename does not read the state.
   if (nameOfSibling === undefined && formerNamesOf(ctx, component).length === 0) return undefined;
-  const stored = await findStoredSecret(ctx, component);
+  const stored = await ctx.state.secretOf(component);
   if (stored === undefined && nameOfSibling !== undefined) throw lostSecretName(component, nameOfSibling);
   return stored?.isDefaultName === true ? stored.name : undefined;
+}
+
+/**
+ * Call when `diff` has found a change of an access. Pulumi checks the Secret only after the access has been updated, so
+ * until then the run would look for the key and its Pods under the component's new name.
+ *
+ * @param notes Those of the access's state entry, which have the name that the Secret had at the first grant.
+ */
+export async function keepSecretName(
+  ctx: RunContext,
+  record: AccessRecord,
+  notes: KeyNotes | undefined,
+): Promise<void> {
+  const { secret, component } = record;
+  if (secret?.isDefaultName !== true || component === undefined) return;
+  // An export starts the CLI, so a component without any sign of a rename does not read the state.
+  if (notes?.secrets.every(({ name }) => name === secret.name) && formerNamesOf(ctx, component).length === 0)
+    return;
+  const stored = await ctx.state.secretOf(component);
+  if (stored?.isDefaultName === true) record.declare({ secret: { ...secret, name: stored.name } });
 }
 
 /**
@@ -56,7 +76,7 @@ export async function requireRestorableSecret(
   const names = formerNamesOf(ctx, component);
   const [oldest] = names;
   if (oldest === undefined || ctx.drivers.of(inputs.driver.seed).isNew === true) return;
-  if ((await findStoredSecret(ctx, component)) !== undefined) return;
+  if ((await ctx.state.secretOf(component)) !== undefined) return;
   const name = (await nameInUse(ctx, target, names)) ?? (evidence.hasExisted ? oldest : undefined);
   if (name !== undefined) throw lostSecretName(component, name);
   if (!type.endsWith("access")) return;

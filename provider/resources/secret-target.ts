@@ -89,7 +89,7 @@ async function clusterInState(
   const staying = all.filter((secret) =>
     secret.target === undefined ? !target.clusterIdentifier : !hasNewIdentifier(secret.target, target),
   );
-  const own = staying.find((secret) => isOfComponent(ctx, secret, component));
+  const own = staying.find((secret) => ctx.state.isOfComponent(secret, component));
   if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
   const others = staying.filter((secret) => storedSettingsOf(secret) === settingsOf(target));
   const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
@@ -105,15 +105,6 @@ async function clusterInState(
   return others.every(({ clusterUid }) => (clusterUid ?? like.clusterUid) === like.clusterUid)
     ? { clusterUid: like.clusterUid, like }
     : "the Secrets with these cluster settings are in several clusters";
-}
-
-/** The Secret that the state has for the component, under its name or an alias. Also `undefined` if the state is unknown. */
-export async function findStoredSecret(
-  ctx: RunContext,
-  component: string,
-): Promise<StoredSecret | undefined> {
-  const state = await ctx.state.read();
-  return state?.secrets().find((secret) => isOfComponent(ctx, secret, component));
 }
 
 /**
@@ -136,10 +127,6 @@ export function otherClusterError(
       `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept. ` +
       replacedProviderAdvice,
   );
-}
-
-function isOfComponent(ctx: RunContext, secret: StoredSecret, component: string): boolean {
-  return [component, ...(ctx.state.declared.get(component)?.aliases ?? [])].includes(secret.component);
 }
 
 /**

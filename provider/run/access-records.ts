@@ -17,6 +17,8 @@ export interface WorkloadSecret {
   readonly kubernetes?: KubernetesTarget | null | undefined;
   readonly namespace: string;
   readonly name: string;
+  /** It has no `secretName`, so it keeps its name in the state when an alias renames its component. */
+  readonly isDefaultName?: boolean | undefined;
   /** Its name and namespace in the state, which running Pods still use if this update moves it. */
   readonly formerName?: string | undefined;
   readonly formerNamespace?: string | undefined;
@@ -118,6 +120,8 @@ export type AccessRecord = Readonly<Access>;
 class Access {
   /** The Secret in the program. It is no input of an AppBucket's access, so that moving it never touches the key. */
   secret: WorkloadSecret | undefined;
+  /** The URN, below the stack, that the Secret's component has in the program. */
+  component: string | undefined;
   /** Where a grant finds the class, because the checked inputs may hold an older copy. */
   currentClass: CurrentClass | undefined;
   /** Its next account gets a generated name, and can exist beside the current one. */
@@ -139,7 +143,7 @@ class Access {
   readonly #keys = new Map<string, KeyRecord>();
 
   /** Records the results of `check`. */
-  declare(facts: Partial<Pick<Access, "secret" | "currentClass" | "hasGeneratedName">>): void {
+  declare(facts: Partial<Pick<Access, "secret" | "component" | "currentClass" | "hasGeneratedName">>): void {
     Object.assign(this, facts);
   }
 
@@ -250,8 +254,12 @@ export class AccessRecords {
   /** Records the Secret that an app component declares for its access. */
   declareSecret(record: AccessRecord, component: string, secret: WorkloadSecret | undefined): void {
     if (secret === undefined) return;
-    if (!containsUnknown(secret)) record.declare({ secret });
-    this.#records.set(belowStack(component), record);
+    const urn = belowStack(component);
+    // The second `check` of a replacement follows `keepSecretName`.
+    const known = secret.isDefaultName === true && record.component === urn ? record.secret : undefined;
+    if (!containsUnknown(secret))
+      record.declare({ secret: { ...secret, name: known?.name ?? secret.name }, component: urn });
+    this.#records.set(urn, record);
   }
 
   /** Records the checked Secret, which keeps its default name when the component is renamed. */

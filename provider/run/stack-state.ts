@@ -65,6 +65,16 @@ export class StackState {
     return (this.#resources ??= this.#exportConfirmed().catch(() => undefined));
   }
 
+  /** True if a stored Secret belongs to the component with this URN below the stack, under its name or an alias. */
+  isOfComponent(secret: StoredSecret, component: string): boolean {
+    return [component, ...(this.declared.get(component)?.aliases ?? [])].includes(secret.component);
+  }
+
+  /** The Secret that the state has for a component. Also `undefined` if the state is unknown. */
+  async secretOf(component: string): Promise<StoredSecret | undefined> {
+    return (await this.read())?.secrets().find((secret) => this.isOfComponent(secret, component));
+  }
+
   /** Says why the resources are unknown. */
   get failure(): string {
     return `\`pulumi stack export${this.name === undefined ? "" : ` --stack ${this.name}`}\` failed`;

@@ -1,3 +1,4 @@
+import { notesIn } from "../../keys/key-notes";
 import { withReplacedEntries } from "../../keys/replaced-entries";
 import { warnOfCutOff } from "../../keys/cut-off";
 import { completingRestart } from "../../keys/pending-restart";
@@ -12,6 +13,7 @@ import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
 import { requireSecretTarget } from "../secret-target";
+import { keepSecretName } from "../restored-secret";
 import { classInputs } from "./class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff, renewsCredentials } from "./diff";
@@ -43,6 +45,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
         const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });
         if (isKeyDue) result.changes = true;
       }
+      if (result.changes === true) await keepSecretName(ctx, ctx.accesses.at(step.history), notesIn(olds));
       announceToSecret(ctx.accesses.at(step.history), olds, news, result, renewsCredentials(olds, news));
       return result;
     },

@@ -19,7 +19,6 @@ import { keyTimesOf } from "../../keys/key-times";
 import { ownersOf } from "../store/operation-guard";
 import { withAliasAdvice } from "../../pulumi/reverted-rename";
 import { pathOf } from "../../kubernetes/object";
-import { findStoredSecret } from "../secret-target";
 import { belowStack } from "../../util/type-token";
 import { select } from "../../util/select";
 import { containsUnknown, plain } from "../../util/values";
@@ -152,7 +151,7 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
   // a rename, neither the account's name nor the Secret's annotation matches the program, so only that entry shows the key.
   const stored =
     mayBeOldComponent && entry === undefined
-      ? await findStoredSecret(ctx, belowStack(inputs.parent ?? ""))
+      ? await ctx.state.secretOf(belowStack(inputs.parent ?? ""))
       : undefined;
   const findPeriod = async (secret: WorkloadSecret, live: LiveSecret) => {
     // After the import of a state from before the access was added, the state lacks the account. The Secret's annotations

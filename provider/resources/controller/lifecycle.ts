@@ -39,6 +39,7 @@ import { rotatedName } from "../bucket-access/rotation";
 import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
+import { keepSecretName } from "../restored-secret";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import {
@@ -78,6 +79,7 @@ export function controlledProvider(
       const result = await diff(ctx, model, olds, news, step);
       if (step.reason !== "program") return result;
       const record = recordOf(ctx, model, news, step.history);
+      if (result.changes === true) await keepSecretName(ctx, record, notesIn(olds));
       announceToSecret(record, olds, news, result);
       await warnOfCutOff(ctx, record, news.rotation);
       return result;

@@ -1,6 +1,7 @@
 // Deployments on an API server, with a fake of their controller. integration/apps/pods runs real ones.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
+import { notesIn } from "../../../provider/keys/key-notes";
 import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
 import { deploymentKind, podKind, secretKind } from "../../../provider/kubernetes/object";
 import { replicaSetKind } from "../../../provider/kubernetes/workloads";
@@ -43,7 +44,13 @@ describe("the result of restartWorkloads [DATA-015]", () => {
     ctx.state.resources = () => Promise.resolve(state);
     for (const { name, access, secret } of components) {
       const resource = `cosi:index:AppBucket::${renamedTo ?? name}`;
-      const place = { kubernetes: api.target, namespace, name, restartWorkloads };
+      const place = {
+        kubernetes: api.target,
+        namespace,
+        name: renamedTo ?? name,
+        isDefaultName: true,
+        restartWorkloads,
+      };
       await access.register({
         driver: driverReference(driver.fake.endpoint),
         logicalName: renamedTo ?? name,
@@ -280,6 +287,27 @@ describe("the result of restartWorkloads [DATA-015]", () => {
         assert.equal(
           /RestartNeeded.*Secret photos.*restartWorkloads/.test(lines[0]?.replace(`${namespace}/`, "") ?? ""),
           warns,
+        );
+      });
+    }
+
+    for (const [title, chartOfApp] of [
+      ["does not warn after a rename if the workload has podAnnotations", wired],
+      ["names the stored Secret after a rename", chart({})],
+    ] as const) {
+      it(title, async () => {
+        await deploy(["photos"], { restartWorkloads: false });
+        const outputs = { namespace, name: "photos", isDefaultName: true };
+        const parent = "urn:pulumi:dev::shop::cosi:index:AppBucket::pictures";
+        state = [chartOfApp, { type: "cosi/kubernetes:Secret", id: `${namespace}/photos`, parent, outputs }];
+        await writeSecrets({ ...leak(), renamedTo: "pictures" });
+        const warned = /RestartNeeded] Workloads that use Secret (\w+)/.exec(output())?.[1];
+        assert.equal(warned, chartOfApp === wired ? undefined : "photos");
+        // A later removal looks for Pods under these names.
+        const notes = notesIn(components[0]?.access.outputs ?? {});
+        assert.deepEqual(
+          notes?.secrets.map(({ name }) => name),
+          ["photos"],
         );
       });
     }
