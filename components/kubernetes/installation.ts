@@ -5,7 +5,9 @@ import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { sharedConflictInput } from "../../provider/pulumi/cluster-conflict";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
+import { dynamicProviderOf, isDefaultProviderDisabled } from "../../provider/pulumi/provider-cluster";
 import type { DeepInput } from "../../provider/pulumi/resource";
+import { packageRun } from "../../provider/pulumi/sdk-workarounds";
 import { organization } from "../../provider/pulumi/test-mocks";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
@@ -78,7 +80,12 @@ export interface DefinitionsArgs extends ClusterArgs {
 /** The second argument of `install`. */
 export interface InstallOptions {
   /** The kubernetes provider of the cluster's components, in place of `kubeconfig` and `context`. */
-  provider?: pulumi.ProviderResource;
+  provider?: pulumi.ProviderResource | undefined;
+  /**
+   * The providers that the cluster's components get. A kubernetes provider is the default of `provider`. A
+   * `pulumi-nodejs` provider is used if `pulumi:disable-default-providers` disables the default one.
+   */
+  providers?: readonly pulumi.ProviderResource[];
 }
 
 type SetUpArgs = Omit<DefinitionsArgs, keyof Cluster> & Cluster;
@@ -117,12 +124,28 @@ interface Entry {
   readonly installation: Installation;
 }
 
+/** The cause of an installation. */
+interface Origin {
+  /** The first component to use the cluster, unless `install` was called. */
+  readonly component?: pulumi.Resource;
+  /** The shared resources have no parent from which they could inherit it. */
+  readonly dynamicProvider: pulumi.ProviderResource | undefined;
+}
+
+/** An installation that a call of a component package has registered. */
+interface Registered extends Pick<Entry, "installation"> {
+  /** It is the default cluster's, and has no options, so every call would register the same resources. */
+  readonly isShared: boolean;
+}
+
 /** The installations of one module, one per program, cluster and mode. */
 export class Installations {
   /** False in the plugin, which receives the components in no fixed order, so that names cannot depend on it. */
   static isOrdered = true;
   /** Keyed by program, because several can run in one process. */
   readonly #programs = new WeakMap<object, Entry[]>();
+  /** Each call of a component package is a program of its own, but all calls of a run use one set of names. */
+  readonly #inPackage = new Map<string, Registered>();
   readonly #module: string;
   readonly #defaults: ModelOptions;
   /** The argument types of the module's components and of `install`, by name. */
@@ -153,8 +176,11 @@ export class Installations {
   }
 
   /** Creates the installation for a cluster. Fails if it already exists. */
-  install(args: DefinitionsArgs, options: ModelOptions, { provider }: InstallOptions = {}): Installation {
+  install(args: DefinitionsArgs, options: ModelOptions, opts: InstallOptions = {}): Installation {
     const subject = `${this.#module}.install`;
+    const providerOf = (name: string) =>
+      opts.providers?.find((one) => pulumi.resourceType(one) === `pulumi:providers:${name}`);
+    const provider = opts.provider ?? providerOf("kubernetes");
     if (provider !== undefined && !isDefaultCluster(args))
       throw installError(
         `${subject}: provider cannot be combined with kubeconfig or context. Remove one of them.`,
@@ -169,18 +195,23 @@ export class Installations {
         `${subject} was called after the same cluster had been set up. Call it once, before the first component.`,
       );
     }
-    return this.#setUp({ ...args, ...cluster }, options);
+    return this.#setUp({ ...args, ...cluster }, options, { dynamicProvider: providerOf("pulumi-nodejs") });
   }
 
   /** Returns the cluster's installation, and creates it with default options on first use. */
   of(named: NamedComponent, cluster: Cluster, requestedMode: Mode | undefined): Installation {
+    const { component } = named;
     const entries = this.#find(cluster);
     if (entries.length === 0 && cluster.providerName !== undefined)
       this.#requireImplicit(named, cluster.providerName);
     const mode = requestedMode ?? entries.find(({ isExplicit }) => isExplicit)?.installation.mode ?? "direct";
     return (
       entries.find(({ installation }) => installation.mode === mode)?.installation ??
-      this.#setUp(cluster, { ...this.#defaults, mode }, named.component)
+      this.#setUp(
+        cluster,
+        { ...this.#defaults, mode },
+        { component, dynamicProvider: dynamicProviderOf(component) },
+      )
     );
   }
 
@@ -208,46 +239,86 @@ export class Installations {
     return known;
   }
 
-  /** @param component The first to use the cluster, unless `install` was called. */
-  #setUp(args: SetUpArgs, options: ModelOptions, component?: pulumi.Resource): Installation {
-    const { model, mode = "direct" } = options;
+  #setUp(args: SetUpArgs, options: ModelOptions, origin: Origin): Installation {
+    const { mode = "direct" } = options;
     if (mode !== "direct" && mode !== "controller") {
       throw installError(`${this.#module}: mode is ${JSON.stringify(mode)}. Use "direct" or "controller".`);
     }
-    const external = mode === "controller";
-    if (external && (args.removeCrds ?? false) !== false) {
+    if (mode === "controller" && (args.removeCrds ?? false) !== false) {
       throw installError(
         `${this.#module}.install: removeCrds cannot be used in controller mode, which installs no CRDs.`,
       );
     }
-    const conflictingDeployment = external ? undefined : options.conflictingDeployment;
-    const { kubeconfig, context, providerName } = args;
     const name = this.#resourceName(args, mode);
+    const isExplicit = origin.component === undefined;
+    const installation = this.#registerOnce(name, mode, !isExplicit && isDefaultCluster(args), () =>
+      this.#register(name, args, { ...options, mode }, origin),
+    );
+    const { kubeconfig, context, providerName } = args;
+    this.#entries().push({ isExplicit, name, kubeconfig, context, providerName, installation });
+    return installation;
+  }
+
+  /** In a component package, returns the installation that another instance has registered under this name. */
+  #registerOnce(name: string, mode: Mode, isShared: boolean, register: () => Installation): Installation {
+    const run = packageRun();
+    if (run === undefined) return register();
+    const key = `${run} ${name}`;
+    const first = this.#inPackage.get(key);
+    if (first !== undefined && !(first.isShared && isShared)) {
+      const ofMode = mode === "direct" ? "" : ` and mode: "${mode}"`;
+      throw installError(
+        `${this.#module}: two components of this package set up a cluster under the name ${JSON.stringify(name)}. ` +
+          `Call ${this.#module}.install first in the constructor, with a resourceName that is unique in the stack${ofMode}. ` +
+          `If the component selects a cluster, pass the same provider, kubeconfig or context. ` +
+          `A component that is already deployed must keep ${JSON.stringify(name)}.`,
+      );
+    }
+    const installation = first?.installation ?? register();
+    this.#inPackage.set(key, { installation, isShared });
+    // Default classes and inferred drivers are kept for each object. The calls come in no fixed order, so they must not
+    // see each other's.
+    return { ...installation };
+  }
+
+  #register(
+    name: string,
+    args: SetUpArgs,
+    options: ModelOptions & { readonly mode: Mode },
+    { component, dynamicProvider }: Origin,
+  ): Installation {
+    const { model, mode } = options;
+    const external = mode === "controller";
+    const conflictingDeployment = external ? undefined : options.conflictingDeployment;
     const owner = stackName();
     const connection = {
-      kubeconfig: protectKubeconfig(kubeconfig),
-      context,
+      kubeconfig: protectKubeconfig(args.kubeconfig),
+      context: args.context,
       ...select(args, ["deleteUnreachable"]),
     };
-    const crds = new CustomResourceDefinitions(name, {
-      kubernetes: connection,
-      model,
-      owner,
-      removeCrds: args.removeCrds,
-      givenStackId: args.stackId,
-      clusterUid: args.clusterUid,
-      conflictingDeployment,
-      ...(external ? { external } : {}),
-      ...sharedConflictInput(component),
-    });
+    const crds = new CustomResourceDefinitions(
+      name,
+      {
+        kubernetes: connection,
+        model,
+        owner,
+        removeCrds: args.removeCrds,
+        givenStackId: args.stackId,
+        clusterUid: args.clusterUid,
+        conflictingDeployment,
+        ...(external ? { external } : {}),
+        ...sharedConflictInput(component),
+      },
+      // Released states have the default provider here, whatever the components use.
+      dynamicProvider !== undefined && isDefaultProviderDisabled("pulumi-nodejs")
+        ? { provider: dynamicProvider }
+        : {},
+    );
     const usesStackConfig = isDefaultCluster(args);
     if (usesStackConfig) rejectUnsupportedConfig(this.#module);
     const provider = usesStackConfig ? stackProvider(name, crds) : clusterProvider(name, connection, crds);
     const target = { ...connection, clusterUid: crds.clusterUid, stackId: crds.stackId };
-    const installation: Installation = { mode, model, crds, target, provider, owner, conflictingDeployment };
-    const isExplicit = component === undefined;
-    this.#entries().push({ isExplicit, name, kubeconfig, context, providerName, installation });
-    return installation;
+    return { mode, model, crds, target, provider, owner, conflictingDeployment };
   }
 
   /** The default names are in released states and must not change. */

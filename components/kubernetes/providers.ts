@@ -11,6 +11,7 @@ import * as k8s from "@pulumi/kubernetes";
 import { getVersion } from "@pulumi/kubernetes/utilities";
 import * as pulumi from "@pulumi/pulumi";
 import { isKubeconfigText } from "../../provider/kubernetes/kubeconfig";
+import { packageRun } from "../../provider/pulumi/sdk-workarounds";
 import type { Cluster } from "./cluster";
 
 const upsert = { upsertExistingObjects: "true" };
@@ -68,9 +69,33 @@ const copies = new WeakMap<pulumi.ProviderResource, pulumi.ProviderResource>();
 export function userProvider(provider: pulumi.ProviderResource): pulumi.ProviderResource {
   // The SDK exposes every setting that the provider's version supports as an output.
   if (!Object.hasOwn(provider, "upsertExistingObjects")) return provider;
-  const copy = copies.get(provider) ?? copyOf(provider);
+  const copy = copies.get(provider) ?? sharedCopyOf(provider);
   copies.set(provider, copy);
   return copy;
+}
+
+/** By run and by the URN of the user's provider. */
+const copiesInPackage = new Map<string, pulumi.ProviderResource>();
+
+/** Each call of a component package gets another object for the same provider. Only its URN, an output, identifies it. */
+function sharedCopyOf(provider: pulumi.ProviderResource): pulumi.ProviderResource {
+  const run = packageRun();
+  if (run === undefined) return copyOf(provider);
+  return new DeferredProvider(
+    provider.urn.apply((urn) => {
+      const copy = copiesInPackage.get(`${run} ${urn}`) ?? copyOf(provider);
+      copiesInPackage.set(`${run} ${urn}`, copy);
+      return copy;
+    }),
+  );
+}
+
+/** Stands for a provider that is not known yet, and registers nothing. */
+class DeferredProvider extends pulumi.ProviderResource {
+  constructor(target: pulumi.Output<pulumi.ProviderResource>) {
+    super("kubernetes", "", {}, {}, true);
+    Object.assign(this, { urn: target.apply(({ urn }) => urn), id: target.apply(({ id }) => id) });
+  }
 }
 
 function copyOf(provider: pulumi.ProviderResource): pulumi.ProviderResource {

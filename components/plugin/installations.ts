@@ -1,9 +1,10 @@
 // Other languages cannot call a module's `install` function, so the plugin offers it as a component.
 import type * as pulumi from "@pulumi/pulumi";
+import { dynamicProviderOf } from "../../provider/pulumi/provider-cluster";
 import { select } from "../../provider/util/select";
 import * as deployment from "../deployment/installation";
 import { ComponentResource } from "../kubernetes/component-resource";
-import type { ClusterArgs, DefinitionsArgs } from "../kubernetes/installation";
+import type { ClusterArgs, DefinitionsArgs, InstallOptions } from "../kubernetes/installation";
 import * as objectbucket from "../objectbucket/installation";
 import * as objectstorage from "../objectstorage/installation";
 
@@ -31,12 +32,13 @@ export abstract class Installation extends ComponentResource {
     name: string,
     args: DefinitionsArgs,
     opts: pulumi.ComponentResourceOptions | undefined,
-    install: (args: DefinitionsArgs) => void,
+    install: (args: DefinitionsArgs, opts: InstallOptions) => void,
   ) {
     super(type, name, opts);
     this.cluster = select(args, ["kubeconfig", "context"]);
     const resourceName = args.resourceName ?? (Object.keys(this.cluster).length === 0 ? undefined : name);
-    install(resourceName === undefined ? args : { ...args, resourceName });
+    const providers = [dynamicProviderOf(this)].filter((provider) => provider !== undefined);
+    install(resourceName === undefined ? args : { ...args, resourceName }, { providers });
     this.registerOutputs({});
   }
 }

@@ -3,7 +3,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import type { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
 import { parseUrn } from "../../provider/plugin/urn";
-import { hooksOf, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
+import { isDefaultProviderDisabled } from "../../provider/pulumi/provider-cluster";
+import { hooksOf, providerWithReference, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
 import { split } from "../../provider/util/select";
 import type { Constructed } from "./catalog";
 import { toInput, unmarked } from "./wire-values";
@@ -20,7 +21,6 @@ export class OptionReader {
   read(request: ConstructRequest, alsoDependsOn: readonly string[]): pulumi.ComponentResourceOptions {
     const resource = (urn: string) => this.constructed.get(urn)?.component ?? resourceWithUrn(urn);
     const [parent, deletedWith] = [request.getParent(), request.getDeletedwith()];
-    const provider = request.getProvidersMap().get("kubernetes");
     const trigger = request.getReplacementTrigger();
     const timeouts = request.getCustomtimeouts()?.toObject();
     const hooks = hooksOf(request);
@@ -32,7 +32,7 @@ export class OptionReader {
       replaceWith: request.getReplaceWithList().map(resource),
       ...(parent === "" ? {} : { parent: resource(parent) }),
       ...(deletedWith === "" ? {} : { deletedWith: resource(deletedWith) }),
-      ...(provider === undefined ? {} : { providers: [this.#provider(provider)] }),
+      providers: this.#providersOf(request),
       ...(request.hasProtect() ? { protect: request.getProtect() === true } : {}),
       // The engine has already applied the parent's value.
       retainOnDelete: request.getRetainondelete() === true,
@@ -44,6 +44,17 @@ export class OptionReader {
       // For the component's warning.
       ...(request.getDeletebeforereplace() === true ? { deleteBeforeReplace: true } : {}),
     };
+  }
+
+  #providersOf(request: ConstructRequest): pulumi.ProviderResource[] {
+    const kubernetes = request.getProvidersMap().get("kubernetes");
+    const dynamic = request.getProvidersMap().get("pulumi-nodejs");
+    // Released states have the default provider for dynamic resources, whatever the program has passed.
+    const needsDynamic = dynamic !== undefined && isDefaultProviderDisabled("pulumi-nodejs");
+    return [
+      ...(kubernetes === undefined ? [] : [this.#provider(kubernetes)]),
+      ...(needsDynamic ? [providerWithReference(dynamic)] : []),
+    ];
   }
 
   /** @param reference `<urn>::<id>`. */

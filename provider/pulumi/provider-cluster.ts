@@ -29,6 +29,11 @@ export function kubernetesProviderOf({ provider, parent }: pulumi.ResourceOption
   return isKubernetes === true ? provider : parent?.getProvider(kubernetesType);
 }
 
+/** The explicit provider that a component passes to its dynamic resources. */
+export function dynamicProviderOf(component: pulumi.Resource): pulumi.ProviderResource | undefined {
+  return component.getProvider("pulumi-nodejs:dynamic:Resource");
+}
+
 /** False for a mere reference, such as the provider that a component package may receive. */
 export function hasSettings(provider: pulumi.ProviderResource): boolean {
   return pulumi.Output.isInstance(Reflect.get(provider, "kubeconfig"));
@@ -82,8 +87,8 @@ export function providerCluster(
   return cluster;
 }
 
-/** True if the stack forbids Kubernetes resources without an explicit provider. */
-export function isDefaultProviderDisabled(): boolean {
+/** True if the stack forbids the resources of a package without an explicit provider. */
+export function isDefaultProviderDisabled(of: "kubernetes" | "pulumi-nodejs" = "kubernetes"): boolean {
   const disabled = new pulumi.Config("pulumi").getObject<unknown>("disable-default-providers");
-  return Array.isArray(disabled) && disabled.some((name) => name === "kubernetes" || name === "*");
+  return Array.isArray(disabled) && disabled.some((name) => name === of || name === "*");
 }

@@ -6,7 +6,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { isGrpcError } from "@pulumi/pulumi/errors";
 import { unknown } from "@pulumi/pulumi/output";
 import { DiffResponse, PropertyDiff, type ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
-import { DependencyResource } from "@pulumi/pulumi/resource";
+import { DependencyProviderResource, DependencyResource } from "@pulumi/pulumi/resource";
 import * as sdkResource from "@pulumi/pulumi/runtime/resource";
 import * as sdkSettings from "@pulumi/pulumi/runtime/settings";
 import * as sdkState from "@pulumi/pulumi/runtime/state";
@@ -194,6 +194,16 @@ export function startedAs(): "program" | "component package" | undefined {
   return script === "run" ? "program" : "component package";
 }
 
+/**
+ * In a component package, identifies the preview or update. The SDK's server gives each call a new runtime without a stack
+ * resource, so only the engine's addresses connect the calls. `undefined` in a program, in the plugin and under mocks.
+ */
+export function packageRun(): string | undefined {
+  if (pulumi.runtime.getStackResource() !== undefined || isMocked()) return undefined;
+  const { engineAddr, monitorAddr } = sdk().getStore().settings.options;
+  return `${engineAddr} ${monitorAddr}`;
+}
+
 /** The fields of a resource that have no public accessor. One that only stands for a URN lacks most of them. */
 interface PrivateFields {
   readonly __name?: string;
@@ -280,6 +290,25 @@ export function appendTransformation(resource: pulumi.Resource, last: pulumi.Res
 }
 
 /**
+ * Call from the first transformation of `resource`. Replaces each later one, including those of its ancestors and of the
+ * stack, in the list over which the SDK's constructor is iterating.
+ */
+export function wrapTransformations(
+  resource: pulumi.Resource,
+  wrap: (transformation: pulumi.ResourceTransformation) => pulumi.ResourceTransformation,
+): void {
+  const list = fieldsOf(resource).__transformations ?? [];
+  for (const [index, own] of list.entries())
+    // Children inherit the list.
+    if (index > 0) list[index] = (args) => (args.resource === resource ? wrap(own) : own)(args);
+}
+
+/** The transformations that apply to a resource and its children, in their order. */
+export function transformationsOf(resource: pulumi.Resource): readonly pulumi.ResourceTransformation[] {
+  return fieldsOf(resource).__transformations ?? [];
+}
+
+/**
  * Runs `check` once the constructor of `resource` has finished its transformations. The constructor sets `__name` next, so
  * an error at that point prevents the registration. If `__name` is already set, the error can only fail the program.
  */
@@ -360,7 +389,7 @@ function addDetailedDiffs(): void {
 
 /** The state of the SDK's runtime. */
 interface Store {
-  readonly settings: object;
+  readonly settings: { readonly options: { readonly engineAddr: string; readonly monitorAddr: string } };
 }
 
 /** Functions that the SDK exports without declarations. */
@@ -402,6 +431,11 @@ function unsupportedSdk(failure: string, problem: string): CosiError {
 /** Stands for a resource by its URN alone, such as one that another process registered. */
 export function resourceWithUrn(urn: string | Promise<string>): pulumi.Resource {
   return new DependencyResource(urn as string);
+}
+
+/** Stands for a provider by its reference alone, which is `<urn>::<id>`. */
+export function providerWithReference(reference: string): pulumi.ProviderResource {
+  return new DependencyProviderResource(reference);
 }
 
 /** Passes for a resource of the given type, but registers nothing and has no URN. */

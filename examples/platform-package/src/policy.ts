@@ -26,7 +26,7 @@ export const sizes: Readonly<Record<Size, Readonly<Record<string, string>>>> = {
 export const accessModes = { "read-write": "rw", "read-only": "ro" } as const;
 
 /** Name of a class that all teams share. */
-export const className = (what: string): string => `acme-${what}`;
+export const className = (what: string, prefix = "acme"): string => `${prefix}-${what}`;
 
 /** Name of a claim. The prefix identifies the team. */
 export const claimName = (team: string, bucket: string): string => `${team}-${bucket}`;

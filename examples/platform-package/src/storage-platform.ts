@@ -6,6 +6,12 @@ import { accessModes, className, environments, sizes, type Environment, type Siz
 export interface StoragePlatformArgs {
   readonly environment: Environment;
   readonly driver: Driver;
+  /**
+   * Prefix of the class names. Each platform of a cluster needs its own.
+   *
+   * @default "acme"
+   */
+  readonly classPrefix?: string;
 }
 
 /** Acme's classes. Create one per cluster. */
@@ -16,7 +22,7 @@ export class StoragePlatform extends pulumi.ComponentResource {
 
   constructor(name: string, args: StoragePlatformArgs, opts?: pulumi.ComponentResourceOptions) {
     super("acme:storage:StoragePlatform", name, {}, opts);
-    const { driver } = args;
+    const { driver, classPrefix } = args;
     const { deletionPolicy } = environments[args.environment];
     this.environment = args.environment;
 
@@ -25,7 +31,7 @@ export class StoragePlatform extends pulumi.ComponentResource {
     const bucketClass = (size: Size): BucketClass =>
       new BucketClass(
         `${name}-${size}`,
-        { driver, name: className(size), deletionPolicy, parameters: sizes[size] },
+        { driver, name: className(size, classPrefix), deletionPolicy, parameters: sizes[size] },
         options,
       );
     const accessClass = (access: keyof typeof accessModes): BucketAccessClass =>
@@ -33,7 +39,7 @@ export class StoragePlatform extends pulumi.ComponentResource {
         `${name}-${access}`,
         {
           driver,
-          name: className(access),
+          name: className(access, classPrefix),
           authenticationType: "Key",
           parameters: { accessMode: accessModes[access] },
         },

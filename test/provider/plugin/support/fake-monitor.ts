@@ -3,10 +3,12 @@ import * as grpc from "@grpc/grpc-js";
 import { ResourceMonitorService } from "@pulumi/pulumi/proto/resource_grpc_pb";
 import {
   RegisterResourceResponse,
+  ResourceInvokeResponse,
   SupportsFeatureResponse,
   type RegisterResourceRequest,
 } from "@pulumi/pulumi/proto/resource_pb";
 import { Empty } from "google-protobuf/google/protobuf/empty_pb";
+import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { decodeState } from "../../../../provider/pulumi/state-properties";
 import type { Properties } from "../../../support/lifecycle";
 
@@ -41,6 +43,9 @@ export class FakeMonitor {
           inputs: decodeState(request.getObject()?.toJavaScript() ?? {}),
         });
         done(null, new RegisterResourceResponse().setUrn(urn).setObject(request.getObject()));
+      },
+      invoke: (_call: unknown, done: grpc.sendUnaryData<ResourceInvokeResponse>) => {
+        done(null, new ResourceInvokeResponse().setReturn(new Struct()));
       },
       registerResourceOutputs: (_call: unknown, done: grpc.sendUnaryData<Empty>) => {
         done(null, new Empty());
