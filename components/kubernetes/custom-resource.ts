@@ -9,6 +9,7 @@ import type { KubernetesKind } from "../../provider/kubernetes/object";
 import { ownerAnnotation, resourceAnnotation, stackIdAnnotation } from "../../provider/kubernetes/ownership";
 import { sameNames, ignoreChangesFor, type ArgumentPaths, type IgnoredArgument } from "./ignored-changes";
 import type { Installation } from "./installation";
+import { mergingMetadata, unlessEmpty } from "./transformed-metadata";
 
 /** Name, labels and annotations of an object. */
 export interface MetadataArgs {
@@ -172,19 +173,19 @@ export function customResource(
     dependsOn = [],
     transformations = [],
   } = args;
-  const managed = {
+  const managed = ownershipAnnotations(guard, {
     [ownerAnnotation]: installation.owner,
     // Foreground deletion, the default, waits for a garbage collector.
     "pulumi.com/deletionPropagationPolicy": "background",
     // A manual edit takes ownership of the field. Forcing lets the next `up` revert it.
     "pulumi.com/patchForce": "true",
     ...(exclusiveFields === true ? { "pulumi.com/patchFieldManager": programManager } : {}),
-  };
+  });
   const metadata = metadataOutput({
     name,
     ...(namespace === undefined ? { crdsId: installation.crds.id } : { namespace }),
     ...scope.metadata,
-    managed: ownershipAnnotations(guard, managed),
+    managed,
   });
   const { apiVersion, kind } = guard.kind;
   const opts = {
@@ -193,7 +194,7 @@ export function customResource(
     ...ignoreChangesFor(scope, argumentPaths(fields)),
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
     deleteBeforeReplace: true,
-    transformations,
+    transformations: [mergingMetadata(scope, managed), ...transformations],
     customTimeouts: { delete: deleteTimeout },
     ...(provider === undefined ? {} : { provider }),
   };
@@ -260,7 +261,7 @@ function metadataOutput(parts: MetadataParts): pulumi.Output<object> {
   return pulumi.output(parts).apply(({ name, namespace, labels, annotations, managed }) => ({
     name,
     ...(namespace === undefined ? {} : { namespace }),
-    ...(labels === undefined ? {} : { labels }),
+    ...(unlessEmpty(labels) === undefined ? {} : { labels }),
     annotations: { ...annotations, ...managed },
   }));
 }

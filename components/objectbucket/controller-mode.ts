@@ -17,6 +17,7 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import {
   objectNameInput,
   ProblemError,
@@ -179,6 +180,7 @@ function declareClaim(
     if (problem !== undefined) throw new ProblemError(`additionalConfig ${problem}`);
     return config ?? undefined;
   });
+  warnOfUnmatched(scope, args, objectBucketClaimKind);
   return new ControlledObjectBucketClaim(
     scope.logicalName,
     {

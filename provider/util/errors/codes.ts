@@ -17,7 +17,7 @@ interface InputCodes {
   DuplicateName: never;
   /** The resource does not support `import`, `deletedWith` or lookup by id. Remove the option. Adopt buckets with `existingBucketId`. */
   UnsupportedOption: never;
-  /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). */
+  /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). For a transformation, see [Labels and annotations](labels.md). */
   OptionIgnored: never;
   /** A warning: Pulumi runs a component's `beforeDelete` hook after it has deleted the component's keys, objects and data. [Move the hook](resource-options.md#run-a-hook-before-a-deletion). */
   HookTooLate: never;

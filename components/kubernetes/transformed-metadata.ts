@@ -1,0 +1,171 @@
+/*
+ * Transformations that add labels or annotations to every `kubernetes:` resource.
+ *
+ * They expect a plain `metadata`, but that of our objects is one output. Pulumi ignores a field that is set on an output,
+ * or on a spread copy of one, so this file merges such labels and annotations. Other fields stay ignored, because another
+ * name or namespace would replace the claim. Objects that dynamic resources write match no such transformation.
+ */
+import * as pulumi from "@pulumi/pulumi";
+import { secretKind, type KubernetesKind } from "../../provider/kubernetes/object";
+import { parentUrn } from "../../provider/pulumi/resource";
+import {
+  resourceWithUrn,
+  transformationsOf,
+  wrapTransformations,
+} from "../../provider/pulumi/sdk-workarounds";
+import { withCode } from "../../provider/util/errors";
+import { split } from "../../provider/util/select";
+import { readRecord, sameValue } from "../../provider/util/values";
+import type { NamedComponent } from "./custom-resource";
+import { quoted } from "./validation";
+
+const maps = ["labels", "annotations"] as const;
+
+const secretArguments = { labels: "secretLabels", annotations: "secretAnnotations" };
+
+/**
+ * Must be the first transformation of a custom resource.
+ *
+ * @param managed The package's annotations, which no transformation can override.
+ */
+export function mergingMetadata(
+  named: NamedComponent,
+  managed: pulumi.Output<Readonly<Record<string, string>>>,
+): pulumi.ResourceTransformation {
+  return ({ resource }) => {
+    wrapTransformations(resource, (transformation) => (args) => {
+      const given: unknown = args.props["metadata"];
+      if (!pulumi.Output.isInstance(given)) return transformation(args);
+      const editable: pulumi.Output<unknown> = pulumi.output<object>(given);
+      // An output returns a new object for each read of a field, which would lose `metadata.labels.team = "shop"`.
+      const offered = Object.fromEntries(
+        maps.map((map) => [map, editable.apply((known) => readRecord(known)[map])]),
+      );
+      const own = { ...args, props: { ...args.props, metadata: Object.assign(editable, offered) } };
+      const { props, opts } = transformation(own) ?? own;
+      const edited = readRecord(props)["metadata"];
+      const [changed, others] = split(fieldsSetOn(edited), (key) => key in offered);
+      const isPlain = !pulumi.Output.isInstance(edited);
+      if (!isPlain) warnOfIgnored(named, edited, others);
+      const added = Object.entries(changed).flatMap(([map, value]) => {
+        // Pulumi ignores nothing that is outside an output.
+        const entries = isPlain && !pulumi.Output.isInstance(value) ? {} : fieldsSetOn(value);
+        const isDerived = !isPlain && value !== offered[map] && isWholeInput(value);
+        if (!isDerived && Object.keys(entries).length === 0) return [];
+        return [{ map, parts: [isDerived ? value : {}, entries] }];
+      });
+      const metadata = added.length === 0 ? edited : withAdded(edited, added, managed);
+      return { props: { ...props, metadata }, opts };
+    });
+    return undefined;
+  };
+}
+
+let outputMembers: readonly string[] | undefined;
+
+/** The fields that a transformation has set on an object, an output or a copy of an output. */
+function fieldsSetOn(value: unknown): Record<string, unknown> {
+  if (!pulumi.Output.isInstance(value)) return readRecord(value);
+  const ofOutputs = (outputMembers ??= Object.keys(pulumi.output(undefined)));
+  // A label can have the name of an output's member, such as `resources`.
+  return split(value, (key, field) => !ofOutputs.includes(key) || typeof field === "string")[0];
+}
+
+/** True for a promise or an output, but not for a spread copy, which lacks the prototype. */
+function isWholeInput(value: unknown): boolean {
+  return value instanceof Promise || (pulumi.Output.isInstance(value) && "apply" in value);
+}
+
+function withAdded(
+  metadata: unknown,
+  added: readonly { map: string; parts: unknown[] }[],
+  managed: pulumi.Output<object>,
+): pulumi.Output<unknown> {
+  return pulumi.output({ metadata, added, managed }).apply((known) => {
+    const result = { ...readRecord(known.metadata) };
+    for (const { map, parts } of known.added) {
+      const all = [result[map], ...parts, map === "annotations" ? known.managed : {}];
+      result[map] = unlessEmpty(Object.fromEntries(all.flatMap((part) => Object.entries(definedIn(part)))));
+    }
+    return result;
+  });
+}
+
+function definedIn(map: unknown): Record<string, unknown> {
+  return split(readRecord(map), (_key, value) => value !== undefined && value !== null)[0];
+}
+
+/** The API server drops an empty map from metadata and built-in types, so every refresh would find it missing. */
+export function unlessEmpty<T>(map: T): T | undefined {
+  return Object.keys(definedIn(map)).length === 0 ? undefined : map;
+}
+
+function warnOfIgnored(named: NamedComponent, metadata: pulumi.Output<unknown>, edits: object): void {
+  if (Object.keys(edits).length === 0) return;
+  pulumi.output({ metadata, edits }).apply((known) => {
+    const kept = readRecord(known.metadata);
+    const ignored = Object.entries(definedIn(known.edits))
+      // A cluster-scoped object has no namespace.
+      .filter(([key, value]) => !sameValue(kept[key], value) && (key !== "namespace" || key in kept))
+      .map(([key]) => `metadata.${key}`);
+    if (ignored.length === 0) return;
+    warn(
+      named,
+      `a transformation's change of ${ignored.join(" and ")} is ignored. Transformations can add only labels and ` +
+        "annotations. The arguments name and namespace place the object, and changing them replaces it.",
+    );
+  });
+}
+
+/**
+ * For an object that a dynamic resource writes. Warns if the component's transformations would add labels or annotations to
+ * the same kind of `@pulumi/kubernetes`, and the arguments lack them. They are not applied, because an annotation that is
+ * meant for the program's own Secrets can make a controller copy the key to other namespaces.
+ */
+export function warnOfUnmatched(named: NamedComponent, args: object, kind: KubernetesKind): void {
+  const given = readRecord(args);
+  const metadata = transformedMetadata(named, kind, given["namespace"]);
+  for (const map of maps) {
+    const added = readRecord(metadata)[map];
+    if (Object.keys(readRecord(added)).length === 0) continue;
+    const argument = kind === secretKind ? secretArguments[map] : map;
+    pulumi.output({ added, set: given[argument] }).apply((known) => {
+      const wanted = Object.keys(definedIn(known.added));
+      // Annotations of this prefix are settings of @pulumi/kubernetes.
+      const missing = wanted.filter(
+        (key) => !(key in readRecord(known.set)) && !key.startsWith("pulumi.com/"),
+      );
+      if (missing.length === 0) return;
+      warn(
+        named,
+        `a transformation adds the ${map} ${quoted(missing)} to Kubernetes resources, but cannot reach this ` +
+          `${kind.kind}, which @pulumi/kubernetes does not write. Add them to the argument ${argument}.`,
+      );
+    });
+  }
+}
+
+/** Runs the component's transformations on a sample of the kind, which is never registered. */
+function transformedMetadata(
+  { component, logicalName: name }: NamedComponent,
+  { apiVersion, kind }: KubernetesKind,
+  namespace: unknown,
+): unknown {
+  const type = `kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`;
+  let props: pulumi.Inputs = { apiVersion, kind, metadata: { name, namespace, labels: {}, annotations: {} } };
+  // Not the component itself, which a transformation may recognize and remember.
+  const resource = resourceWithUrn(parentUrn({ parent: component }) ?? "");
+  for (const transformation of transformationsOf(component)) {
+    try {
+      props = transformation({ resource, type, name, props, opts: { parent: component } })?.props ?? props;
+    } catch {
+      // It needs a field that the sample lacks.
+    }
+  }
+  return props["metadata"];
+}
+
+function warn({ component, logicalName }: NamedComponent, text: string): void {
+  const message = withCode("OptionIgnored", `${component.constructor.name} ${logicalName}: ${text}`);
+  void pulumi.log.warn(message, component);
+}

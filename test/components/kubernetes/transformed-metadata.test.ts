@@ -1,0 +1,170 @@
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import * as cosi from "../../../index";
+import { readRecord } from "../../../provider/util/values";
+import { everyComponent } from "../../support/programs/components/every-component";
+import { only, run, type Answer } from "../objectstorage/mocks";
+
+type Metadata = Record<string, unknown> & Record<"labels" | "annotations", Record<string, unknown>>;
+type Edit = (metadata: Metadata) => unknown;
+
+const endpoint = "unix:///run/cosi/cosi.sock";
+const namespace = "shop";
+const spread: Edit = (metadata) => ({ ...metadata, labels: { ...metadata.labels, team: "shop" } });
+
+const namedDriver: Answer = ({ type, name, inputs }) =>
+  type.endsWith(":Driver")
+    ? { id: name, state: { driverName: "s3.example.com", seed: "seed", ...readRecord(inputs) } }
+    : undefined;
+
+/** Runs a program whose stack has one transformation of all `kubernetes:` resources for each edit. */
+async function transformed(edits: Edit[], program: () => void) {
+  const warnings: string[] = [];
+  const { warn } = console;
+  // Under mocks, the SDK logs to the console.
+  console.warn = (line: string) => warnings.push(line);
+  try {
+    const registered = await run(
+      () => {
+        for (const edit of edits)
+          pulumi.runtime.registerStackTransformation(({ type, props, opts }) => {
+            const metadata = type.startsWith("kubernetes:") ? edit(props["metadata"] as Metadata) : undefined;
+            return metadata === undefined ? undefined : { props: { ...props, metadata }, opts };
+          });
+        program();
+      },
+      { answer: namedDriver },
+    );
+    return { registered, warnings };
+  } finally {
+    console.warn = warn;
+  }
+}
+
+async function claimWith(...edits: Edit[]) {
+  const { registered, warnings } = await transformed(edits, () => {
+    const driver = new cosi.Driver("store", { endpoint });
+    const bucketClass = new cosi.objectstorage.BucketClass("gold", { driver });
+    const args = { namespace, bucketClass, protocols: ["S3"], labels: { app: "web" } };
+    new cosi.objectstorage.BucketClaim("photos", args);
+  });
+  const objects = registered.filter(({ type }) => type.startsWith("kubernetes:"));
+  return { metadata: only(objects, "BucketClaim").inputs["metadata"] as Metadata, warnings };
+}
+
+describe("a transformation of every kubernetes: resource", () => {
+  const styles: Record<string, Edit> = {
+    "spreads the metadata": spread,
+    "assigns the labels": (metadata) => void (metadata.labels = { ...metadata.labels, team: "shop" }),
+    "assigns one label": (metadata) => void (metadata.labels["team"] = "shop"),
+    "sets only its own labels": (metadata) => ({ ...metadata, labels: { team: pulumi.output("shop") } }),
+    "applies a function to the labels": (metadata) => ({
+      ...metadata,
+      labels: pulumi.output(metadata.labels).apply((labels) => ({ ...labels, team: "shop" })),
+    }),
+    "applies a function to the metadata": (metadata) => pulumi.output(metadata).apply(spread),
+    "copies each field": ({ name, namespace: own, labels, annotations }) => ({
+      name,
+      namespace: own,
+      annotations,
+      labels: { ...labels, team: "shop" },
+    }),
+  };
+  for (const [style, edit] of Object.entries(styles)) {
+    it(`labels a claim if it ${style}`, async () => {
+      const [before, after] = [await claimWith(), await claimWith(edit)];
+      assert.deepEqual(after, {
+        ...before,
+        metadata: { ...before.metadata, labels: { app: "web", team: "shop" } },
+      });
+    });
+  }
+
+  it("sees the labels of earlier ones, whatever their names", async () => {
+    const { metadata } = await claimWith(
+      (own) => ({ ...own, labels: { ...own.labels, resources: "few" } }),
+      (own) => pulumi.output(own).apply(spread),
+      (own) => void (own.labels["tier"] = "hot"),
+    );
+    assert.deepEqual(metadata.labels, { app: "web", resources: "few", team: "shop", tier: "hot" });
+  });
+
+  it("adds annotations, but cannot change the owner", async () => {
+    const annotations = { note: "a", "pulumi-cosi/owner": "other" };
+    const { metadata } = await claimWith((own) => ({ ...own, annotations }));
+    assert.deepEqual(metadata.annotations, { ...(await claimWith()).metadata.annotations, note: "a" });
+  });
+
+  it("cannot rename or move a claim, and gets a warning", async () => {
+    const moved = await claimWith((own) => ({
+      ...readRecord(spread(own)),
+      name: "gold",
+      namespace: "other",
+    }));
+    assert.deepEqual(moved.metadata, (await claimWith(spread)).metadata);
+    assert.equal(moved.warnings.length, 1);
+    assert.match(
+      moved.warnings.join(),
+      /\[OptionIgnored] BucketClaim photos: .*metadata.name and metadata.namespace/,
+    );
+    assert.deepEqual((await claimWith((own) => ({ ...own, namespace }))).warnings, []);
+  });
+
+  it("labels the objects of every model, or the warning names the argument", async () => {
+    const { registered, warnings } = await transformed([spread], () => {
+      for (const { what, create } of everyComponent(cosi)) create(what.toLowerCase().replace(".", "-"), {});
+    });
+    const objects = registered.filter(({ type }) => type.startsWith("kubernetes:"));
+    assert.ok(objects.length > 25);
+    for (const { name, inputs } of objects)
+      assert.deepEqual((inputs["metadata"] as Metadata).labels, { team: "shop" }, name);
+    assert.deepEqual(
+      warnings.map((line) => / (\S+): a transformation .* (\w+)\.$/.exec(line)?.slice(1).join(" ")).sort(),
+      [
+        "cosi20200708-bucket labels",
+        "cosi20200708-bucketaccessrequest secretLabels",
+        "deployment-deploymentaccess secretLabels",
+        "objectbucket-objectbucketclaim labels",
+        "objectstorage-bucketaccess secretLabels",
+      ],
+    );
+  });
+
+  it("warns in controller mode and of an AppBucket's Secret, until the argument has the label", async () => {
+    const program = (labels: Record<string, string>) => () => {
+      const common = { namespace, mode: "controller", labels } as const;
+      const { BucketClaim, BucketAccess } = cosi.objectstorage;
+      const bucketClaim = new BucketClaim("a", { ...common, bucketClassName: "gold", protocols: ["S3"] });
+      new BucketAccess("b", {
+        namespace,
+        labels,
+        bucketClaim,
+        bucketAccessClassName: "keys",
+        credentialsSecretName: "b",
+      });
+      new cosi.objectbucket.ObjectBucketClaim("c", {
+        ...common,
+        storageClassName: "rook",
+        generateBucketName: "c",
+      });
+      new cosi.AppBucket("d", {
+        namespace,
+        driver: new cosi.Driver("store", { endpoint }),
+        secretLabels: labels,
+      });
+    };
+    const { warnings } = await transformed([spread], program({}));
+    assert.deepEqual(
+      warnings
+        .map((line) => /(\w+): a .* labels "team" .* this (\w+),.* (\w+)\.$/.exec(line)?.slice(1).join(" "))
+        .sort(),
+      [
+        "a BucketClaim labels",
+        "b BucketAccess labels",
+        "c ObjectBucketClaim labels",
+        "d Secret secretLabels",
+      ],
+    );
+    assert.deepEqual((await transformed([spread], program({ team: "shop" }))).warnings, []);
+  });
+});
