@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { DriverCreateBucketRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { DriverGrantDeploymentAccessResponse } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
+import { InspectAccountResponse } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { redact } from "../../../../provider/driver/secrets/redaction";
 import { answers, secretKey } from "../../../support/cosi-v1alpha1";
 
@@ -14,6 +15,15 @@ describe("redact", () => {
     const { json, secrets } = redact(contract, "cosi.v1alpha1.DriverGrantBucketAccessResponse", reply);
     assert.deepEqual(json, { accountId: "u", credentials: "[secret]" });
     assert.deepEqual([...secrets].sort(), ["AK", secretKey].sort());
+  });
+
+  it("removes a list of messages under debug_redact, but does not count its words as secrets", () => {
+    const response = InspectAccountResponse.create({ granted: [{ rights: ["list"], prefix: "in/" }] });
+    const reply = InspectAccountResponse.encode(response).finish();
+    assert.deepEqual(redact(contract, "pulumicosi.extension.v1.InspectAccountResponse", reply), {
+      json: { granted: "[secret]" },
+      secrets: [],
+    });
   });
 
   it("removes addresses too, but does not count them as secrets", () => {
