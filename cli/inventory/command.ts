@@ -7,7 +7,7 @@ import { adoptBuckets } from "./adopt";
 import { readInventoryArguments } from "./arguments";
 import { withClusterStore } from "./cluster";
 import { readStates } from "./read-states";
-import { publicInputs, selectDriver } from "./stack-driver";
+import { publicInputs, requireStoreAddress, selectDriver } from "./stack-driver";
 import type { States } from "./states";
 import { classifyAccount, classifyBucket } from "./status";
 import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
@@ -42,8 +42,9 @@ Statuses:
 
 The store and the source of its credentials come from the states' Driver with s3.
 Without one, or if S3_DRIVER_S3_ENDPOINT is set, the variables of cosi-driver-s3 apply:
-  AWS_REGION, AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY
-  S3_DRIVER_S3_ENDPOINT                            Omit it for Amazon S3
+  S3_DRIVER_S3_ENDPOINT                            The store's address. Omit it for Amazon S3
+  AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY         The administrator's key
+  AWS_REGION                                       Required for Amazon S3 (default: us-east-1, or garage)
   S3_DRIVER_ADMIN_ENDPOINT, S3_DRIVER_ADMIN_TOKEN  For Garage, instead of the keys
 
 For a store inside a cluster, these replace the variables:
@@ -74,6 +75,7 @@ export const inventoryCommand: Command = {
     };
     states.warnings.forEach(warn);
     const driver = selectDriver(states.drivers, options, terminal.environment);
+    if (driver === undefined) requireStoreAddress(options, terminal.environment);
     const cluster = driver ? publicInputs(driver) : options.cluster;
     const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
     const config = states.isFromPulumi && usesCluster ? await readClusterConfig(options.stack, terminal) : {};

@@ -28,6 +28,22 @@ export function isStoreGiven({ cluster }: InventoryArguments, shell: Environment
   );
 }
 
+/**
+ * Call if no Driver of the states names the store, as after `destroy`. The driver's own error would ask for a region,
+ * which alone selects Amazon S3.
+ *
+ * @throws UsageError
+ */
+export function requireStoreAddress({ cluster }: InventoryArguments, shell: Environment): void {
+  const { endpoint, region } = s3Variables;
+  if ((cluster.service ?? optional(shell, endpoint) ?? optional(shell, region)) !== undefined) return;
+  throw new UsageError(
+    `The store's address is unknown, because no state has a Driver with s3, as after pulumi destroy. Set ${endpoint} ` +
+      "to it, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the administrator's key. " +
+      "See --help for Garage, Amazon S3 and a store inside a cluster.",
+  );
+}
+
 /** Returns `undefined` if the flags or the variables configure the store. @throws UsageError */
 export function selectDriver(
   drivers: readonly StoredDriver[],

@@ -11,6 +11,7 @@ import { connectStore, requireDefaultCredentials } from "../../drivers/s3/core/s
 import { isOfOtherRegion, kindOf, reasonOf } from "../../drivers/s3/core/store-error";
 import { TAG, type Tags } from "../../drivers/s3/core/tags";
 import { isDriversUserName } from "../../drivers/s3/core/user-names";
+import { defaultRegion, s3Variables } from "../../provider/driver/s3-settings";
 import { KeyedLock } from "../../provider/util/locks";
 import { InputError } from "../input";
 import { InterruptedError } from "../run-pulumi";
@@ -62,13 +63,24 @@ export async function withStore<T>(env: Environment, task: (store: OpenStore) =>
 
 async function configure(env: Environment) {
   try {
-    const { driverName, logLevel, store: config } = readDriverConfig(env);
+    const { driverName, logLevel, store: config } = readDriverConfig(withDefaultRegion(env));
     const log = createLog(logLevel);
     if (usesDefaultCredentials(env)) await requireDefaultCredentials(config, log);
     return { driverName, config: { ...config, profile: optional(env, "AWS_PROFILE") }, log };
   } catch (error) {
     throw error instanceof ConfigError ? new UsageError(`${error.message}.`) : error;
   }
+}
+
+/** As in a Driver's `s3` input, only Amazon S3 needs a region. */
+function withDefaultRegion(env: Environment): Environment {
+  const given = (input: keyof typeof s3Variables) => optional(env, s3Variables[input]);
+  if (given("endpoint") === undefined || given("region") !== undefined) return env;
+  const adminEndpoint = given("adminEndpoint");
+  return {
+    ...env,
+    [s3Variables.region]: defaultRegion(adminEndpoint === undefined ? {} : { adminEndpoint }),
+  };
 }
 
 /** Runs store requests, and reports their failure as an InputError. */

@@ -128,7 +128,7 @@ describe("pulumi-cosi inventory", () => {
     [["--out", "adopted"], /--out requires --adopt/],
     [["--adopt", "photos", "--out", "adopted", "--json"], /--json cannot be used/],
     [["--state", "-"], /Nothing is piped in/],
-    [[], /AWS_REGION/],
+    [[], /^(?!.*AWS_REGION).*store's address is unknown.* Set S3_DRIVER_S3_ENDPOINT/s],
   ] as const) {
     it(`rejects the arguments "${args.join(" ")}" in an empty environment`, async () => {
       const { code, err } = await runInventory(args);
