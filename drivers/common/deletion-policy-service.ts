@@ -1,6 +1,7 @@
 import {
   type DeletionPolicyServiceServer,
   DeletionPolicyServiceService,
+  type ReleasedBucket,
 } from "../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { recordedPolicies } from "../../provider/contracts/metadata";
 import type { Calls } from "./calls/calls";
@@ -14,6 +15,10 @@ import { quote } from "./text";
 interface Records {
   /** @param policy - undefined removes the entry. */
   recordPolicy(id: string, policy: string | undefined): Promise<void>;
+  /** Every bucket or database of the store, whoever created it. */
+  ids(): Promise<string[]>;
+  /** Those of the given ones that this driver has recorded as `Released`. */
+  releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]>;
 }
 
 /** The service `pulumicosi.extension.v1.DeletionPolicyService`. */
@@ -32,6 +37,18 @@ export function deletionPolicyService(records: Records, calls: Calls): Service {
         await records.recordPolicy(bucketId, storedPolicy(policy));
         return {};
       },
+    }),
+    listBucketIds: calls.unary({
+      rpc: "ListBucketIds",
+      attempt: () => "list the store",
+      subject: () => ({}),
+      handle: async () => ({ bucketIds: await records.ids() }),
+    }),
+    listReleasedBuckets: calls.unary({
+      rpc: "ListReleasedBuckets",
+      attempt: () => "read the ownership records",
+      subject: ({ bucketIds }) => ({ count: bucketIds.length }),
+      handle: async ({ bucketIds }) => ({ buckets: await records.releasedAmong(bucketIds) }),
     }),
   };
   return { definition: DeletionPolicyServiceService, implementation };

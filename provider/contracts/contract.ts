@@ -322,4 +322,6 @@ export interface InputAdvice {
   readonly existingId: string;
   /** What to do if the driver reports that the bucket's name is taken. */
   readonly nameTaken: string;
+  /** The edit that moves a resource to an existing bucket, if setting {@link existingId} is not enough. */
+  readonly adoption?: (id: string) => string;
 }

@@ -39,6 +39,11 @@ export function parseOrigin(text: string): Origin {
   return Object.fromEntries(keys.filter((key) => parts.has(key)).map((key) => [key, parts.get(key)]));
 }
 
+/** True if two parsed origins name one project and stack. Another state backend can have the same names. */
+export function isSameStack(one: Origin, other: Origin): boolean {
+  return one.stack !== undefined && one.stack === other.stack && one.project === other.project;
+}
+
 /** The project, stack and name in a URN. */
 export function originOf(urn: string): Origin {
   const [stack, project, , ...name] = urn.slice("urn:pulumi:".length).split("::");

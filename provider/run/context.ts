@@ -8,6 +8,7 @@ import { Logger } from "../util/logger";
 import { AccessRecords } from "./access-records";
 import { ResourceRecords } from "./resource-records";
 import { Restarts } from "./restarts";
+import type { RetainedSearch } from "./retained-search";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers } from "./drivers";
 import { ObjectUsage } from "./object-usage";
@@ -42,6 +43,8 @@ export class RunContext {
   readonly driverNames = new DriverNames();
   /** From the drivers themselves, by connection. */
   readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
+  /** What the stores have retained from earlier deployments, by connection. */
+  readonly retainedSearches = new Map<object, RetainedSearch>();
   /** Why a store could not be asked, by connection. */
   readonly unreachableStores = new Map<object, CosiError>();
 

@@ -1,3 +1,4 @@
+import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { mutableParameters } from "../../../provider/contracts/extension/database-settings";
 import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
@@ -29,7 +30,7 @@ import { retryWhileInUse } from "./retries";
 import { allOf, deploymentRoles, type DeploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { kindOf, reasonOf, sqlStateOf, toDriverError } from "./server-error";
-import type { Session } from "./session";
+import { type Session, textIn } from "./session";
 import { permittedKeys, setConnectionLimit, type Settings } from "./settings";
 import { identifier, identifiers, literal, sql } from "./sql";
 
@@ -125,6 +126,26 @@ export class Deployments {
       const { role } = await this.find(session, id);
       if (role?.record !== undefined && this.#isManaged(id, role))
         await writeDeploymentRecord(session, { ...role.record, policy });
+    });
+  }
+
+  ids(): Promise<string[]> {
+    return this.server.connected(this.server.maintenanceDatabase, async (session) =>
+      (await session.query("SELECT datname::text AS name FROM pg_database")).map((row) =>
+        textIn(row, "name"),
+      ),
+    );
+  }
+
+  releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
+    return this.server.connected(this.server.maintenanceDatabase, async (session) => {
+      const released: ReleasedBucket[] = [];
+      for (const id of ids) {
+        const { role, database } = await this.find(session, id);
+        if (database?.ours === true && this.#isManaged(id, role) && role?.record?.policy === "Released")
+          released.push({ bucketId: id, origin: role.record.origin ?? "" });
+      }
+      return released;
     });
   }
 

@@ -1,5 +1,5 @@
 import { tryParseRecord } from "../../../provider/util/values";
-import { originClause } from "../../common/calls/origin";
+import { originClause, otherOwnerCause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
 import { deploymentRoles } from "./role-names";
@@ -151,8 +151,7 @@ export function requireSameOwner(
   if (existing.owner !== undefined && requested.owner !== undefined && existing.owner !== requested.owner) {
     throw new DriverError(
       "already-exists",
-      `it belongs to another owner, such as another Pulumi stack${originClause(existing.origin, existing.policy)}; ` +
-        "use another name, or adopt it by its ID",
+      `${otherOwnerCause(existing.origin, existing.policy)}; use another name, or adopt it by its ID`,
     );
   }
 }

@@ -7,7 +7,8 @@ import { DriverError, type ErrorKind } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
 import type { Emptying, Emptyings } from "./emptyings";
-import type { KeyedLock } from "../../../provider/util/locks";
+import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { Semaphore, type KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkBucketName } from "./names";
 import { transferredRecord } from "./ownership-transfer";
 import {
@@ -47,6 +48,8 @@ import { quote } from "../../common/text";
 
 /** The store may have created the bucket despite these errors. */
 const OUTCOME_UNKNOWN: readonly ErrorKind[] = ["unavailable", "aborted", "internal"];
+
+const concurrentReads = 8;
 
 /** The tags that must not change while a bucket is emptied. */
 const IDENTITY = [TAG.driver, TAG.parameters, TAG.owner, TAG.policy] as const;
@@ -138,6 +141,24 @@ export class Buckets {
       if ((await backend.buckets.recordOf(id))?.[TAG.policy] === policy) return;
       throw new DriverError("unavailable", "the store does not return the new policy yet; try again");
     });
+  }
+
+  async ids(): Promise<string[]> {
+    const ids: string[] = [];
+    for await (const { entries } of this.backend.listing.buckets())
+      for (const { name } of entries) ids.push(name);
+    return ids;
+  }
+
+  async releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
+    const reads = new Semaphore(concurrentReads);
+    const released = async (bucketId: string): Promise<ReleasedBucket[]> => {
+      // One bucket that cannot be read, such as one in another region, must not hide the others.
+      const tags = await reads.run(() => this.backend.buckets.recordOf(bucketId)).catch(() => undefined);
+      const isReleased = tags?.[TAG.driver] === this.driver && tags[TAG.policy] === "Released";
+      return isReleased ? [{ bucketId, origin: tags[TAG.origin] ?? "" }] : [];
+    };
+    return (await Promise.all(ids.filter(canBeBucket).map(released))).flat();
   }
 
   /**

@@ -32,7 +32,15 @@ export interface Driver {
   readonly stsEndpoint: string;
   readonly buckets: Pick<
     Buckets,
-    "create" | "delete" | "beginDelete" | "transfer" | "recordPolicy" | "aliasesOf" | "explainAbsence"
+    | "create"
+    | "delete"
+    | "beginDelete"
+    | "transfer"
+    | "recordPolicy"
+    | "ids"
+    | "releasedAmong"
+    | "aliasesOf"
+    | "explainAbsence"
   >;
   readonly accounts: Pick<
     Accounts,
@@ -104,6 +112,8 @@ export function createDriver(
         delete: async (...args) => (await connect()).buckets.delete(...args),
         transfer: async (...args) => (await connect()).buckets.transfer(...args),
         recordPolicy: async (...args) => (await connect()).buckets.recordPolicy(...args),
+        ids: async () => (await connect()).buckets.ids(),
+        releasedAmong: async (...args) => (await connect()).buckets.releasedAmong(...args),
         aliasesOf: async (...args) => (await connect()).buckets.aliasesOf(...args),
         explainAbsence: async (...args) => (await connect()).buckets.explainAbsence(...args),
         beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),

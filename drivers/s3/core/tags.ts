@@ -1,6 +1,6 @@
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
 import { lineageIdFormat } from "../../../provider/contracts/metadata";
-import { currentOrigin, originClause } from "../../common/calls/origin";
+import { currentOrigin, otherOwnerCause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
 
 /** Tags of a bucket or an IAM user, by key. */
@@ -111,8 +111,7 @@ export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
   throw new DriverError(
     "already-exists",
-    `it belongs to another owner, such as another Pulumi stack${originClause(tags[TAG.origin], tags[TAG.policy])}; ` +
-      "use another name, or adopt it by its id",
+    `${otherOwnerCause(tags[TAG.origin], tags[TAG.policy])}; use another name, or adopt it by its id`,
   );
 }
 

@@ -3,6 +3,7 @@ import {
   DeletionPolicyServiceService as policyService,
   DeploymentSettingsServiceService as deploymentService,
   ExtensionServiceService as service,
+  type ListReleasedBucketsRequest,
   type GetBucketSettingsRequest,
   type GetDeploymentSettingsRequest,
   type InspectAccountRequest,
@@ -40,6 +41,9 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     listBucketAliases: (request: ListBucketAliasesRequest) => call(service.listBucketAliases, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),
+    listBucketIds: () => call(policyService.listBucketIds, {}),
+    listReleasedBuckets: (request: ListReleasedBucketsRequest) =>
+      call(policyService.listReleasedBuckets, request),
     getBucketReach: (request: GetBucketReachRequest) => call(reachService.getBucketReach, request),
     listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),
     inspectAccount: (request: InspectAccountRequest) => call(accountService.inspectAccount, request),

@@ -5,7 +5,8 @@ import { stringSizeProblem, type DriverLimits } from "./limits";
 /** Source: COSI specification, Size Limits. */
 export const maximumNameLength = 63;
 
-const hashLength = 16;
+/** The length of the hash that ends a generated name. */
+export const hashLength = 16;
 
 /**
  * Generates a resource's name from values that are already in the state. An interrupted run therefore sends the

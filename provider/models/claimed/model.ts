@@ -8,8 +8,17 @@ import { claimedSecretHooks } from "./secret-hooks";
 export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefinition[]): Model {
   const { kinds, terms } = api;
   const { kind } = kinds.bucket;
-  const renaming =
-    api.nameInput === undefined ? `rename the ${kinds.claim.kind}` : `set another ${api.nameInput}`;
+  const { nameInput } = api;
+  const claim = kinds.claim.kind;
+  const binding = `pass it to the ${claim} as existing${kind}, without the class`;
+  // Until the claim is replaced, its own Bucket object has the chosen name, also after a rejected create. A static
+  // Bucket therefore needs another name, which BucketInfo would hand to the workloads.
+  const nameTaken =
+    nameInput === undefined
+      ? `rename the ${claim} to get a new ${terms.bucket}, or declare a static ${kind} with existing${kind}Id and ${binding}`
+      : `set another ${nameInput} to get a new ${terms.bucket}, or declare a static ${kind} with existing${kind}Id, ` +
+        `whose own name must differ from the ${terms.bucket}'s. Then ${binding} and ${nameInput}, and set ` +
+        `bucketInfoName: "id" on the ${terms.claim}'s accesses`;
   return {
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
@@ -20,9 +29,9 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
     advice: {
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,
-      nameTaken:
-        `${renaming} to get a new ${terms.bucket}, or declare a static ${kind} with ` +
-        `existing${kind}Id and pass it to the ${kinds.claim.kind} as existing${kind}`,
+      nameTaken,
+      adoption: (id) =>
+        `declare a static ${kind} with name: ${JSON.stringify(id)} and existing${kind}Id: ${JSON.stringify(id)}, and ${binding}`,
     },
     crds,
     finalizers: Object.values(api.finalizers),

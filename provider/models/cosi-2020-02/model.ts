@@ -17,6 +17,8 @@ export function createModel(group: string): Model {
       existingId: "bucketIdentifier of the BucketClass",
       nameTaken:
         "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
+      adoption: (id) =>
+        `give the Bucket a new BucketClass whose bucketIdentifier has bucketName: ${JSON.stringify(id)}`,
     },
     crds: crdsFor(group),
     finalizers: [finalizer],

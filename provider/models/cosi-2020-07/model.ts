@@ -20,6 +20,9 @@ export function createModel(group: string): Model {
       nameTaken:
         "rename the BucketRequest to get a new bucket, or declare a static Bucket for the existing one and name it in " +
         "bucketInstanceName of a new BucketRequest",
+      adoption: (id) =>
+        `declare a static Bucket whose protocol has bucketName: ${JSON.stringify(id)}, and name it in ` +
+        "bucketInstanceName of a new BucketRequest",
     },
     crds: crdsFor(group),
     finalizers: [finalizer],

@@ -17,6 +17,8 @@ export function createModel(): Model {
       nameTaken:
         'choose another bucketName, set onExistingBucket to "adopt", ' +
         "or use the existing bucket through a StorageClass that names it in parameters.bucketName",
+      adoption: (id) =>
+        `replace generateBucketName with bucketName: ${JSON.stringify(id)} and onExistingBucket: "adopt"`,
     },
     crds,
     finalizers: [finalizer],

@@ -13,6 +13,7 @@ import { check, diff } from "./plan";
 import { remove, withAdviceToKeep } from "./remove";
 import { requireRestorable } from "./restored-bucket";
 import { keepSettings, restoreKeptSettings } from "./restored-settings";
+import { warnOfRetainedData } from "./retained-data";
 import { maskSettings } from "./secret-settings";
 import {
   checkSettings,
@@ -68,6 +69,7 @@ export function createProvider(ctx: RunContext) {
       const result = await store.write(undefined, inputs, history.options, () =>
         createWithSettings(ctx, inputs),
       );
+      await warnOfRetainedData(ctx, inputs, result.outs, history.options.origin);
       return published(ctx, result, inputs);
     },
 

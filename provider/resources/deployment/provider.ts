@@ -12,6 +12,7 @@ import { create, read, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/plan";
 import { remove, withAdviceToKeep } from "../bucket/remove";
 import { requireRestorable } from "../bucket/restored-bucket";
+import { warnOfRetainedData } from "../bucket/retained-data";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "../bucket/bucket-guard";
 import { requireSecretTarget } from "../secret-target";
@@ -43,6 +44,7 @@ export function createProvider(ctx: RunContext) {
       const result = await store.write(undefined, inputs, history.options, () =>
         applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
       );
+      await warnOfRetainedData(ctx, inputs, result.outs, history.options.origin);
       return published(ctx, result, inputs);
     },
 

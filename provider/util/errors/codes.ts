@@ -71,6 +71,8 @@ interface DriverCodes {
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
+  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name. Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
+  RetainedData: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
   /** The state has an empty name or id, which some drivers would apply to the whole store. Repair the state, or remove the resource with `pulumi state delete`. */

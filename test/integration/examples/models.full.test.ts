@@ -72,7 +72,7 @@ const models: readonly Model[] = [
       bucketName: BUCKET_NAME,
     }),
     greenfield: {
-      up: ["DriverCreateBucket", "DriverGrantBucketAccess"],
+      up: ["DriverCreateBucket", "ListBucketIds", "DriverGrantBucketAccess"],
       destroy: [
         "DriverGetInfo",
         "ListAccounts",
@@ -102,7 +102,7 @@ const models: readonly Model[] = [
     warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/ },
     greenfield: {
-      up: ["CreateBucket", "GrantBucketAccess"],
+      up: ["CreateBucket", "ListBucketIds", "GrantBucketAccess"],
       destroy: ["RevokeBucketAccess", "GetCapabilities", "DeleteBucket"],
       bound: ["BucketRequest photos", "Bucket bucket-photos-shop", ...boundAccess],
       secret: "photos-creds",
@@ -130,7 +130,7 @@ const models: readonly Model[] = [
     warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/, signatureVersion: /^V4$/, userName: /./ },
     greenfield: {
-      up: ["CreateBucket"],
+      up: ["CreateBucket", "ListBucketIds"],
       destroy: ["GetCapabilities", "DeleteBucket"],
       bound: ["Bucket photos", "BucketContent gold-<uid>"],
       secret: "photos-creds",

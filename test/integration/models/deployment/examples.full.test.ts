@@ -106,6 +106,8 @@ describe("the example of a bucket and a database, on real backends and a real AP
         "DriverCreateDeployment",
         "DriverGrantBucketAccess",
         "DriverGrantDeploymentAccess",
+        "ListBucketIds",
+        "ListBucketIds",
       ],
     );
     const outputs = await stack.outputs();

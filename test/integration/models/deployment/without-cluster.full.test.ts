@@ -122,6 +122,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
         DriverCreateDeployment: 2,
         DriverGetDeploymentStatus: 1,
         DriverGrantDeploymentAccess: 3,
+        ListBucketIds: 1,
       });
     });
 

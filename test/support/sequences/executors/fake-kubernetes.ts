@@ -52,7 +52,9 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
           cause: error,
         });
       });
-      if (client && !(await client.delete(kindOf(outputs), (outputs as KubernetesObject).metadata)))
+      const [kind, { metadata }] = [kindOf(outputs), outputs as KubernetesObject];
+      // The server returns a deleted StorageClass like a terminating object.
+      if (client && !(await client.delete(kind, metadata)) && (await client.get(kind, metadata)))
         throw new Error(
           `timed out waiting for the deletion of ${id}: finalizers might be preventing deletion`,
         );

@@ -1,0 +1,79 @@
+// After `destroy`, the next `up` generates new names. The new, empty bucket looks as if the retained data were lost.
+import { extensionClient } from "../../contracts/extension/client";
+import { hashLength } from "../../contracts/fields/naming";
+import { formatOrigin, isSameStack, parseOrigin, type Origin } from "../../contracts/origin";
+import { propertyName } from "../../contracts/registry";
+import type { RunContext } from "../../run/context";
+import { RetainedSearch } from "../../run/retained-search";
+import { withCode } from "../../util/errors";
+import { isRecord } from "../../util/values";
+import { connect } from "../driver/driver-reference";
+import { hasUniqueName } from "./naming";
+import { checked, type BucketInputs, type BucketOutputs, type CheckedInputs } from "./state";
+import { dataNoun } from "./store-name";
+import { targetOf } from "./target";
+
+/** The warning is optional, so the update does not wait long for it. */
+const limitSeconds = 10;
+
+/**
+ * Warns if a Driver that is new in this update has created a bucket with a generated name, and the store has a retained
+ * bucket that the same project, stack and resource name created. Call it after the create. It never fails.
+ *
+ * @param created The outputs of the create. Only a driver that reports its store keeps ownership records.
+ */
+export async function warnOfRetainedData(
+  ctx: RunContext,
+  inputs: BucketInputs,
+  created: BucketOutputs | undefined,
+  declared: Origin | undefined,
+): Promise<void> {
+  const bucket = checked(ctx, inputs);
+  const isGenerated = bucket.existingBucketId === undefined && hasUniqueName(bucket);
+  const isFirstUpdate = ctx.drivers.of(bucket.driver.seed).isNew === true;
+  if (!isGenerated || !isFirstUpdate || created?.__store === undefined || !isRecord(declared)) return;
+  // The record has the origin in this shortened form.
+  const origin = parseOrigin(formatOrigin({ namespace: bucket.objects?.claim?.namespace, ...declared }));
+  // The search needs a permission that a create does not, and an older driver lacks its calls.
+  const retained = await retainedBy(ctx, bucket, origin).catch(() => []);
+  if (retained.length === 0) return;
+  ctx.log.warn(
+    dataNoun(bucket.driver),
+    bucket.name,
+    withCode("RetainedData", message(ctx, bucket, origin, retained)),
+  );
+}
+
+interface Retained {
+  readonly id: string;
+  readonly origin: Origin;
+}
+
+async function retainedBy(ctx: RunContext, bucket: CheckedInputs, own: Origin): Promise<Retained[]> {
+  const { name, driver, objects } = bucket;
+  const connection = connect(ctx, driver);
+  const search =
+    ctx.retainedSearches.get(connection) ??
+    new RetainedSearch(extensionClient(connection, { ...targetOf(ctx, bucket, name), limitSeconds }));
+  ctx.retainedSearches.set(connection, search);
+  const prefix = name.slice(0, objects?.claim ? name.indexOf(objects.claim.uid) : -hashLength);
+  return (await search.namedLike(name, prefix))
+    .map(({ bucketId, origin }) => ({ id: bucketId, origin: parseOrigin(origin) }))
+    .filter(({ origin }) => isSameStack(origin, own) && origin.name === own.name)
+    .sort((one, other) => one.id.localeCompare(other.id));
+}
+
+function message(ctx: RunContext, bucket: CheckedInputs, own: Origin, retained: readonly Retained[]): string {
+  const noun = dataNoun(bucket.driver);
+  // Components under different parents can have one name, so a bucket from another namespace may have other data.
+  const ids = retained.map(({ id, origin: { namespace = own.namespace } }) =>
+    namespace === own.namespace ? id : `${id} (for the namespace ${namespace ?? ""})`,
+  );
+  const [found, id] =
+    retained.length === 1
+      ? [`An earlier deployment of this stack retained the ${noun}`, retained[0]?.id ?? ""]
+      : [`Earlier deployments of this stack retained the ${noun}s`, "<one of them>"];
+  const input = propertyName(bucket.driver, "existingBucketId");
+  const edit = targetOf(ctx, bucket, id).advice?.adoption?.(id) ?? `set ${input}: ${JSON.stringify(id)}`;
+  return `It is new and empty. ${found} ${ids.join(", ")}. To return to that data, ${edit}. Then run pulumi up.`;
+}
