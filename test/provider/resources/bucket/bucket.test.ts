@@ -176,7 +176,7 @@ forEachContract("Bucket", (contract) => {
 
   describe("create", () => {
     it(`sends name and parameters as they are, and records the driver's id byte for byte ${ids("[GRPC-032]", "[DEP-031]")} [DATA-002]`, async () => {
-      const parameters = { a: " x ", b: '{"a":1}', c: "01", d: "true", e: "" };
+      const parameters = { a: " x ", b: '{"a":1}', c: "01", d: "true", e: "", bucketPolicy: "${bucket}" };
       const odd = "eu/lab:force=%2F+@ é";
       driver.on(paths.create, () => answers.created(odd));
       const { id, outputs } = await bucket.create(inputs({ name: "B.1", parameters }));
