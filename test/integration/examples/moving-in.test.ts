@@ -93,7 +93,7 @@ describe("docs/moving-in.md, on a simulated engine", function () {
   });
 
   describe("after a destroy under Retain", () => {
-    const released = 'stack "program/staging" released it';
+    const released = "an earlier deployment of this stack retained it";
     const destroy = () => stack.up([], { command: "destroy" });
 
     function advisedInput(output: string): object {
