@@ -25,7 +25,7 @@ function isRetainedByCaller(origin: string, policy: string | undefined): boolean
 /** The cause of the error for a name whose record has another owner. */
 export function otherOwnerCause(origin = "", policy?: string): string {
   return isRetainedByCaller(origin, policy)
-    ? retainedByThisStack
+    ? `it already exists, because ${retainedByThisStack}`
     : `it belongs to another owner, such as another Pulumi stack${originClause(origin, policy)}`;
 }
 

@@ -62,7 +62,8 @@ describe("the way back to retained data after destroy", function () {
       await app.deploy(named);
       await app.up(null, destroy);
       await other.fails(named, "BucketAlreadyExists", /another owner.* stack "\S+\/staging" released it/);
-      const advice = /: an earlier deployment of this stack retained it\. .* with (existing\w+) instead/;
+      const advice =
+        /because an earlier deployment of this stack retained it\. .* with (existing\w+) instead/;
       await app.up({ [await app.fails(named, "BucketAlreadyExists", advice)]: "orders" });
       await app.assertApplication("has its data");
     });
