@@ -151,6 +151,11 @@ export function isUnroutedRequest(error: unknown): boolean {
   return httpStatusOf(error) === 404 && NO_CODE.includes(codeOf(error));
 }
 
+/** A proxy also responds with these statuses if the store is away. */
+function isFromProxy(error: unknown): boolean {
+  return [404, 502, 503, 504].includes(httpStatusOf(error) ?? 0) && NO_CODE.includes(codeOf(error));
+}
+
 const REJECTIONS: readonly ErrorKind[] = [
   "invalid-argument",
   "out-of-range",
@@ -302,8 +307,8 @@ export function reasonOf(error: unknown): string {
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
   const answer = status === undefined ? summary : `the store returned ${status} ${summary}`;
-  const reason = isUnroutedRequest(error)
-    ? "the endpoint returned a 404 that is not from the store; check that the store is running and routed there"
+  const reason = isFromProxy(error)
+    ? `the endpoint returned a ${status} that is not from the store; check that the store is running and routed there`
     : shorten(answer, MAX_REASON);
   const advice = isTlsError(code)
     ? "; TLS failed: check the store's certificate and S3_DRIVER_CA_FILE"
