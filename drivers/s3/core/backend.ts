@@ -168,6 +168,8 @@ export interface UserStore {
 export interface UserState {
   /** Undefined if only a request with the key can tell. */
   readonly key: Inspection["key"] | undefined;
+  /** The user has a key with the caller's ID. Absent if the store always reports a disabled key or user. */
+  readonly listsKey?: boolean;
   readonly rights: Inspection["rights"];
   readonly searches?: readonly ExtraSearch[];
 }

@@ -10,20 +10,28 @@ const REJECTED = ["InvalidAccessKeyId", "SignatureDoesNotMatch"];
 /** A new key may be rejected for some seconds. SeaweedFS also misses one while it reloads its users. */
 const PAUSES_MS = { usual: [500], eventuallyConsistent: [1000, 2000, 4000, 4000] };
 
-/** Tries a key with one request that lists at most one object. */
+/**
+ * Tries a key with one request that lists at most one object.
+ *
+ * @param isListed - the admin API lists the key. If S3 does not know its ID, the key or its user is then disabled, which
+ * SeaweedFS reports in no other way.
+ */
 export async function probeKey(
   store: Store,
   key: AccessKey,
   permission: Permission,
   isEventuallyConsistent: boolean,
+  isListed = false,
 ): Promise<Inspection["key"]> {
-  const result = await tryKey(store, key, permission, isEventuallyConsistent);
+  const error = await lastFailure(store, key, permission, isEventuallyConsistent);
+  const result = resultOf(error, permission);
   if (result !== "rejected") return result;
   // A proxy that rewrites requests breaks every signature. A read-only administrator may not list objects.
   const own = await failureOf(
     listOne(store.s3, permission).catch(() => store.s3.send(new ListBucketsCommand({ MaxBuckets: 1 }))),
   );
-  if (own === undefined) return "dead";
+  if (own === undefined)
+    return isListed && (error as Error).name === "InvalidAccessKeyId" ? "disabled" : "dead";
   return { reason: `the store rejects the administrator too: ${reasonOf(own)}`, isPermanent: false };
 }
 
@@ -32,13 +40,26 @@ export async function tryKey(
   store: Store,
   key: AccessKey,
   permission: Permission,
-  isEventuallyConsistent = false,
 ): Promise<"works" | "rejected" | Unchecked> {
+  return resultOf(await lastFailure(store, key, permission, false), permission);
+}
+
+/** Repeats the request while the store rejects the key. Returns undefined if it succeeds. */
+async function lastFailure(
+  store: Store,
+  key: AccessKey,
+  permission: Permission,
+  isEventuallyConsistent: boolean,
+): Promise<unknown> {
   const client = store.withKey({ accessKeyId: key.id, secretAccessKey: key.secret });
   let error = await failureOf(listOne(client, permission));
   for (const pause of PAUSES_MS[isEventuallyConsistent ? "eventuallyConsistent" : "usual"]) {
     if (isRejection(error)) error = await sleep(pause).then(() => failureOf(listOne(client, permission)));
   }
+  return error;
+}
+
+function resultOf(error: unknown, permission: Permission): "works" | "rejected" | Unchecked {
   // A store authenticates a request before it looks for the bucket or at the policy.
   if (error === undefined || kindOf(error) === "not-found") return "works";
   // A 403 without the store's error code may come from a proxy, and says nothing about a write-only key.

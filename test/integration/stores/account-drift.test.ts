@@ -13,7 +13,7 @@ import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { driverReference } from "../../support/settings";
-import { changeSecret, disable, swapRights } from "../../support/stores/account-changes";
+import { changeSecret, disable, setActive, swapRights } from "../../support/stores/account-changes";
 import { addExtras, allowEverything, followStep, removeRecord } from "../../support/stores/account-extras";
 import { cephLacks } from "../../support/stores/ceph-features";
 import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
@@ -227,6 +227,22 @@ for (const name of STORE_NAMES) {
       assertCode(stack.warnings.join(), "AccountChanged", "has disabled");
       assert.equal(await stack.hasChanges(), false);
     });
+
+    if (name.startsWith("seaweedfs") || name === "ceph-20") {
+      it("keeps a key that the store lists but has blocked, so that it works again when the block ends", async () => {
+        const stack = await deploy("incident");
+        const account = accountOf(stack);
+        await setActive(store, account, false);
+        await stack.refresh();
+        assertCode(stack.warnings.join(), "AccountChanged", "has disabled");
+        await stack.up();
+        assert.deepEqual(accountOf(stack), account);
+        await setActive(store, account, true);
+        await assertWorks(account);
+        await stack.refresh();
+        await assertHealthy(stack);
+      });
+    }
 
     it("revokes an older key that the state lacks, and only names a newer one until the destroy", async () => {
       const stack = await deploy("lineage", { rotation: { trigger: 0, overlapHours: 1 } });

@@ -51,6 +51,30 @@ export function disable(store: LocalStore, { accountId, accessKeyId }: Account):
   });
 }
 
+/**
+ * The other way to block an account: Ceph 20 can deactivate one key, and SeaweedFS a whole user. Its IAM action sets the
+ * same flag as `s3.user.disable`.
+ */
+export async function setActive(store: LocalStore, account: Account & Pick<Grant, "secretAccessKey">, isActive: boolean): Promise<void> {
+  const { accountId, accessKeyId, secretAccessKey } = account;
+  if (store.backend === "ceph") {
+    const key = { "access-key": accessKeyId, "secret-key": secretAccessKey, active: String(isActive) };
+    await adminClient(store, "ceph")("PUT", "user", { key: "", uid: accountId, ...key });
+    return;
+  }
+  const Status = isActive ? "Active" : "Inactive";
+  const iam = iamClient(store);
+  iam.middlewareStack.add(
+    (next) => (args) => {
+      const request = args.request as { body: string };
+      request.body = request.body.replace("UpdateAccessKey", "SetUserStatus");
+      return next(args);
+    },
+    { step: "build", priority: "high" },
+  );
+  await iam.updateAccessKey({ UserName: accountId, AccessKeyId: "unused", Status });
+}
+
 /** Leaves the account only the right to read its bucket, and gives it every right to another one. */
 export async function swapRights(
   store: LocalStore,

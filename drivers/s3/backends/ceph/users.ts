@@ -82,7 +82,9 @@ export class CephUsers implements UserStore {
     const others = [...policies.keys()].filter((name) => name !== POLICY_NAME);
     const find = () => [...userExtras(info, uid, id), ...others.map((name) => inlinePolicy(uid, name))];
     const searches = [{ subject: "keys and capabilities", permission: "users=read", find }];
-    return { key: member(info, "suspended") ? "disabled" : undefined, rights, searches };
+    // Newer releases can also deactivate one key.
+    const listsKey = keyIdsIn(info, uid).includes(id);
+    return { key: member(info, "suspended") ? "disabled" : undefined, listsKey, rights, searches };
   }
 
   async hasKey(user: string, keyId: string): Promise<boolean> {

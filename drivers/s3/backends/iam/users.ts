@@ -130,16 +130,23 @@ export class IamUsers implements UserStore {
     if (keys === undefined) return undefined;
     const isInactive = keys.some(({ AccessKeyId, Status }) => AccessKeyId === id && Status === "Inactive");
     const key = isInactive ? "disabled" : undefined;
+    const listsKey = keys.some(({ AccessKeyId }) => AccessKeyId === id);
     const searches = this.#searches(user, keys, id);
     // SeaweedFS 4.18 has no user tags.
     if (!this.#hasTags)
       return {
         key,
+        listsKey,
         rights: { reason: "this store does not return a policy as it was written", isPermanent: true },
         searches,
       };
     const actual = statementsIn(await this.policyOf(user, POLICY_NAME));
-    return { key, rights: comparePolicy(actual, ...userPolicy(this.config, permissions)), searches };
+    return {
+      key,
+      listsKey,
+      rights: comparePolicy(actual, ...userPolicy(this.config, permissions)),
+      searches,
+    };
   }
 
   #searches(user: string, keys: readonly AccessKeyMetadata[], keyId: string): ExtraSearch[] {
