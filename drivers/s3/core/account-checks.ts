@@ -96,7 +96,9 @@ export class StoreAccountChecks implements AccountChecks {
     const hasListed = granted[0]?.tried?.allowed.includes("list") === true;
     const state =
       user.key ??
-      (hasListed ? "works" : await probeKey(this.store, key, permissions[0], isEventuallyConsistent, user.listsKey));
+      (hasListed
+        ? "works"
+        : await probeKey(this.store, key, permissions[0], isEventuallyConsistent, user.listsKey));
     const inspection = { key: state, rights: user.rights, granted };
     if (searchId === undefined) return inspection;
     return { ...inspection, extras: await findExtras(user.searches ?? [], searchId) };

@@ -35,6 +35,8 @@ export class DriverError extends CosiError {
   override readonly name = "DriverError";
   readonly code: number;
   readonly outcomeUnknown: boolean;
+  /** The last line, for an error that gives other advice for the same cause. */
+  readonly call: string;
 
   constructor(readonly details: DriverErrorDetails) {
     const { rpc, verb, code, errorName, reason, subject, driver } = details;
@@ -45,6 +47,7 @@ export class DriverError extends CosiError {
     super(details.errorCode ?? "DriverCallFailed", `${summary}${bucketObjectHint(verb, reason)}`, {
       diagnostics: [...rest, call].join("\n"),
     });
+    this.call = call;
     this.code = code;
     this.outcomeUnknown = details.outcomeUnknown;
   }

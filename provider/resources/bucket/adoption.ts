@@ -2,6 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import { noOwner, ownerOf } from "../../contracts/metadata";
 import { knownContract } from "../../contracts/registry";
+import { causeIn } from "../../driver/call/cause";
 import type { DriverError } from "../../driver/call/driver-error";
 import { hasCode } from "../../driver/call/outcome";
 import type { CheckFailures } from "../../pulumi/check-failures";
@@ -84,10 +85,11 @@ export async function takeOwnership(
       );
     }
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
-    throw rejected(
-      `${error.details.reason}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
+    throw new CosiError(
+      "OwnershipNotTaken",
+      `${causeIn(error.details.reason)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
         "set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
-      error,
+      { cause: error, diagnostics: error.call },
     );
   }
 }

@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import type { SettingField } from "../../contracts/extension/fields";
+import { causeIn } from "../../driver/call/cause";
 import { hasCode } from "../../driver/call/outcome";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
@@ -25,13 +26,14 @@ export function explain(
         ? adoptionSteps(write.inputs, write.field)
         : "Change or remove the setting, then run pulumi up.";
     const masked = write ? withoutSetting(reason, write.inputs, write.field) : reason;
-    return new CosiError("SettingRejected", `Driver ${bucket.driver.driverName}: ${masked}. ${advice}`);
+    return new CosiError("SettingRejected", `${causeIn(masked)}. ${advice}`, { diagnostics: error.call });
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(
       "DataProtected",
-      `Driver ${bucket.driver.driverName} ${error.details.reason}. The setting was not applied. Declare it in the ` +
+      `${causeIn(error.details.reason)}. The setting was not applied. Declare it in the ` +
         "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
+      { diagnostics: error.call },
     );
   }
   if (!hasCode(error, status.NOT_FOUND) || error.errorCode === "OtherOwner") return error;

@@ -10,6 +10,7 @@ import {
   maxConnectionLimit,
   mutableParameters,
 } from "../../contracts/extension/database-settings";
+import { causeIn } from "../../driver/call/cause";
 import { hasCode } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
 import type { CheckFailures } from "../../pulumi/check-failures";
@@ -212,11 +213,14 @@ function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(
       "DataProtected",
-      `Driver ${driverName} ${error.details.reason}. No setting was applied. Declare the limit in the stack that owns ` +
+      `${causeIn(error.details.reason)}. No setting was applied. Declare the limit in the stack that owns ` +
         "the database, or set protectData to false.",
+      { diagnostics: error.call },
     );
   }
   if (!hasCode(error, status.INVALID_ARGUMENT, status.OUT_OF_RANGE)) return error;
   const advice = "Correct that or revert the change, then run pulumi up.";
-  return new CosiError("SettingRejected", `Driver ${driverName} ${error.details.reason}. ${advice}`);
+  return new CosiError("SettingRejected", `${causeIn(error.details.reason)}. ${advice}`, {
+    diagnostics: error.call,
+  });
 }

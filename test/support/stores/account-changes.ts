@@ -55,7 +55,11 @@ export function disable(store: LocalStore, { accountId, accessKeyId }: Account):
  * The other way to block an account: Ceph 20 can deactivate one key, and SeaweedFS a whole user. Its IAM action sets the
  * same flag as `s3.user.disable`.
  */
-export async function setActive(store: LocalStore, account: Account & Pick<Grant, "secretAccessKey">, isActive: boolean): Promise<void> {
+export async function setActive(
+  store: LocalStore,
+  account: Account & Pick<Grant, "secretAccessKey">,
+  isActive: boolean,
+): Promise<void> {
   const { accountId, accessKeyId, secretAccessKey } = account;
   if (store.backend === "ceph") {
     const key = { "access-key": accessKeyId, "secret-key": secretAccessKey, active: String(isActive) };
