@@ -6,6 +6,7 @@ import { startProcess, type ManagedProcess, type ProcessOptions } from "../../..
 import { createRunFolder } from "../../../tools/local/run-folder";
 import type { StoreAccess } from "../../../tools/local/store-access";
 import { canWriteObjects } from "../../../tools/local/store-probe";
+import { s3Client } from "../../../tools/local/stores/clients";
 import { minio } from "../../../tools/local/stores/minio";
 import type { StoreRecipe } from "../../../tools/local/stores/recipe";
 
@@ -54,7 +55,9 @@ async function start(
       const { options, process } = running.shift() ?? {};
       await process?.stop();
       if (options === undefined) return;
-      await run({ ...options, args: [...(options.args ?? []), flag] });
+      // After a kill, SeaweedFS 4.18 can refuse to create the bucket of the first readiness check again.
+      const ready = async () => (await s3Client(access).listBuckets()).$metadata.httpStatusCode === 200;
+      await run({ ...options, args: [...(options.args ?? []), flag], ready });
     },
   };
 }
@@ -71,7 +74,7 @@ export function minioQuickStart(): Promise<QuickStart> {
 /** The flags of the other tests that change how S3 and IAM behave. */
 const ourFlags = /^-s3\.(iam\.|autoCreateBucket)/;
 
-const randomKey = () => ({ accessKeyId: "administrator", secretAccessKey: randomBytes(20).toString("hex") });
+const randomKey = () => ({ accessKeyId: "admin", secretAccessKey: randomBytes(20).toString("hex") });
 
 /** One process with an administrator's key in its environment, as in SeaweedFS's quick start. */
 export function seaweedfsQuickStart(recipe: StoreRecipe): Promise<QuickStart> {
