@@ -159,7 +159,7 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
       assert.deepEqual([result.code, others], [3, []], result.out);
       assert.match(
         ofStore,
-        / and 37 more: Failed to check key.*: the endpoint returned a 503 that is not from the store.*\. Check that the store is running and reachable\.$/,
+        / and 37 more: Failed to check key.*: the endpoint returned a 503 that is not from the store; check that the store is running [^.]*\(.*\)\.$/,
       );
       assert.match(ofCluster, / and 37 more: Failed to check Secret, Pods: /);
     });
