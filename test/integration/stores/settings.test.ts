@@ -575,7 +575,10 @@ for (const storeName of STORE_NAMES) {
 
       await administratorOf(store).createBucket(name);
       const restored = await update(state, someSetting);
-      await assertNoDrift(restored);
+      // A bucket that was created by hand has no ownership record.
+      const refreshed = await refresh(restored);
+      assert.deepEqual(refreshed.state, restored);
+      assertCode(refreshed.warnings, "RecordMissing", name);
       assert.equal(await hasChanges(restored, someSetting), false);
     });
 
