@@ -126,7 +126,7 @@ async function list(
   terminal.out(
     json
       ? `${JSON.stringify({ store: store.address, buckets, accounts, incomplete }, undefined, 2)}\n`
-      : `${renderTable("bucket", buckets)}\n${renderTable("account", accounts)}`,
+      : `${renderTable("bucket", buckets, terminal.screen)}\n${renderTable("account", accounts, terminal.screen)}`,
   );
   return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
 }

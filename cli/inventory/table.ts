@@ -1,10 +1,16 @@
 import { type Origin, originOf } from "../../provider/contracts/origin";
 import { alignedLines } from "../columns";
+import type { Screen } from "../command";
 import { revokeNowAdvice } from "../review/old-keys";
+import { wrapped } from "../status/layout";
 import { type InventoryEntry, statuses } from "./status";
 
 /** One table with a summary line. Entries that need attention come first. */
-export function renderTable(noun: "bucket" | "account", entries: readonly InventoryEntry[]): string {
+export function renderTable(
+  noun: "bucket" | "account",
+  entries: readonly InventoryEntry[],
+  screen?: Screen,
+): string {
   const groups = statuses.map(
     (status) => [status, entries.filter((entry) => entry.status === status)] as const,
   );
@@ -21,12 +27,30 @@ export function renderTable(noun: "bucket" | "account", entries: readonly Invent
   const rows = groups
     .flatMap(([, group]) => group)
     .map((entry) => Object.values(columns).map((column) => column(entry) ?? "-"));
-  const lines = alignedLines([Object.keys(columns), ...rows]);
+  const lines = fitted(Object.keys(columns), rows, screen);
   const total = `${entries.length} ${noun}${entries.length === 1 ? "" : "s"}`;
   const advice = entries.some(({ replacedAt }) => replacedAt !== undefined)
-    ? `An update revokes a waiting key once its overlap has ended and its Pods have restarted; ${revokeNowAdvice}.\n`
-    : "";
-  return `${lines.join("\n")}\n${total}: ${counts.join(", ")}\n${advice}`;
+    ? [
+        `An update revokes a waiting key once its overlap has ended and its Pods have restarted; ${revokeNowAdvice}.`,
+      ]
+    : [];
+  const summary = [`${total}: ${counts.join(", ")}`, ...advice].flatMap((text) => wrapped(text, screen));
+  return `${[...lines, ...summary].join("\n")}\n`;
+}
+
+/** Users copy the names, so no cell is cut. If the table is too wide, the last two cells of a row move below its name. */
+function fitted(header: readonly string[], rows: readonly string[][], screen: Screen | undefined): string[] {
+  const whole = alignedLines([header, ...rows]);
+  if (screen === undefined || whole.every(({ length }) => length <= screen.columns)) return whole;
+  const [title = "", ...names] = alignedLines([header, ...rows].map((row) => row.slice(0, 2)));
+  const indented = { ...screen, columns: screen.columns - 2 };
+  const below = rows.map(([, , related = "-", details = "-"]) => {
+    const parts = [related === "-" ? "-" : `${header[2]?.toLowerCase() ?? ""} ${related}`, details];
+    return wrapped(parts.filter((part) => part !== "-").join("; "), indented).map(
+      (line) => `  ${line.trim()}`,
+    );
+  });
+  return [title, ...names.flatMap((name, index) => [name, ...(below[index] ?? [])])];
 }
 
 function detailsOf({ resource, replacedAt, origin, stack, problem }: InventoryEntry): string | undefined {

@@ -140,6 +140,31 @@ describe("inventory statuses", () => {
     });
   }
 
+  it("fits 80 columns without cutting a name", () => {
+    const name = `bucket-${"0123456789".repeat(5)}`;
+    const entries = [
+      {
+        name,
+        status: "orphaned",
+        owner: "f".repeat(32),
+        origin: { name: "photos", project: "shop", stack: "production" },
+      },
+      { name: "legacy", status: "foreign" },
+    ] as const;
+    assert.deepEqual(renderTable("bucket", entries, { columns: 80, hasColour: false }).split("\n"), [
+      `${"BUCKET".padEnd(name.length)}  STATUS`,
+      `${name}  orphaned`,
+      `  owner ${"f".repeat(32)}; created as photos in shop/production`,
+      `${"legacy".padEnd(name.length)}  foreign`,
+      "2 buckets: 1 orphaned, 1 foreign",
+      "",
+    ]);
+    assert.equal(
+      renderTable("bucket", entries, { columns: 160, hasColour: false }),
+      renderTable("bucket", entries),
+    );
+  });
+
   it("prints orphans first, and keeps a name with control characters in its row", () => {
     const table = renderTable("account", [
       { name: "a\nb\u001b[2J", status: "foreign" },
