@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import type { Consumers } from "../../../tools/consumers/provide-consumers";
+import { Page } from "../docs/page";
 import { runProgram } from "./installed-package";
 
 /** The package managers under test. */
@@ -79,13 +80,13 @@ function commandOf(name: ManagerName, consumers: Consumers, registry: string): C
       return {
         program: process.execPath,
         prefix: [consumers.pnpm],
-        args: ["install", "--prefer-offline", "--ignore-scripts", `--registry=${registry}`],
+        args: ["install", "--prefer-offline", `--registry=${registry}`],
         env: {
           XDG_DATA_HOME: own("pnpm-data"),
           XDG_CACHE_HOME: own("pnpm-cache"),
           XDG_STATE_HOME: own("pnpm-state"),
         },
-        files: {},
+        files: { "pnpm-workspace.yaml": new Page("docs/compatibility.md").blocks("yaml").join("") },
       };
     case "yarn classic":
       return {
