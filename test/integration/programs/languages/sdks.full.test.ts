@@ -107,6 +107,22 @@ describe("a generated SDK", function () {
       }
     });
   }
+
+  it("builds in Python without a deprecation warning of setuptools", async function () {
+    const variables = await variablesOrSkip(this, "python");
+    const stack = await Stack.create({ example: "other-languages/python" }, variables);
+    try {
+      await addSdk(stack, "python");
+      // pip hides the warnings of a build that succeeds.
+      const build =
+        "import os, sys; os.chdir('sdks/cosi'); sys.stderr = sys.stdout; from setuptools import build_meta; build_meta.build_wheel('dist')";
+      const printed = await runIn(stack, "python", ["-c", build]);
+      assert.match(printed, /adding 'pulumi_cosi\/__init__\.py'/);
+      assert.doesNotMatch(printed, /DeprecationWarning/);
+    } finally {
+      await stack.remove();
+    }
+  });
 });
 
 const typescript = `
