@@ -1,8 +1,6 @@
 import assert from "node:assert/strict";
-import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { text } from "node:stream/consumers";
 import {
   configMapKind,
   secretKind,
@@ -10,7 +8,6 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import {
-  modelName,
   objectBucketClaimKind,
   objectBucketKind,
   storageClassKind,
@@ -24,24 +21,15 @@ import {
   type Folders,
 } from "../../drivers/s3/support/driver-process";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
-import { StoreUser } from "../../drivers/s3/support/store-user";
+import type { StoreUser } from "../../drivers/s3/support/store-user";
+import { listClaims, provisionRookClaim, runTool } from "../../support/cli/import-claims";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { diagnostics, tracedRpcs } from "../../support/programs/output";
 import { quickProgram } from "../../support/programs/program";
 import { s3DriverEnvironment } from "../../support/drivers/s3-driver-environment";
-import {
-  configMapOf,
-  listOf,
-  obcOf,
-  obOf,
-  rookClaim,
-  secretOf,
-  type RookClaim,
-} from "../../support/models/objectbucket/rook-claim";
+import { obcOf, rookClaim, type RookClaim } from "../../support/models/objectbucket/rook-claim";
 import { Stack } from "../../support/stack";
-import { customResourceDefinitionsProvider as definitions } from "../../support/providers";
 
-const tool = path.join(__dirname, "..", "..", "..", "dist", "cli", "main.js");
 const { namespace } = rookClaim;
 
 describe("importing Rook claims unchanged", function () {
@@ -59,9 +47,6 @@ describe("importing Rook claims unchanged", function () {
   before(async () => {
     [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: true })]);
     admin = new StoreAdmin(store);
-    const kubernetes = { kubeconfig: cluster.plane.kubeconfig };
-    await definitions.create({ kubernetes, model: modelName, owner: "organization/base/test" });
-    await cluster.createNamespace(namespace);
     folders = makeFolders();
     const started = await startDriver(folders.socket, {
       env: { PATH: process.env["PATH"] ?? "", ...s3DriverEnvironment(store) },
@@ -71,7 +56,7 @@ describe("importing Rook claims unchanged", function () {
     closeClient = () => {
       started.client.close();
     };
-    claim = await makeClaim();
+    ({ claim, user } = await provisionRookClaim(store, admin, cluster));
     await makePendingClaim();
     stack = await Stack.create({ source: "" }, { ...cluster.variables, PULUMI_COSI_TRACE: "1" });
   });
@@ -85,39 +70,6 @@ describe("importing Rook claims unchanged", function () {
     await Promise.all([store.stop(), cluster.stop()]);
   });
 
-  /** A claim as Rook's operator provisions it: a bucket and user in the store, and five objects. */
-  async function makeClaim(): Promise<RookClaim> {
-    const bucketName = admin.name();
-    await admin.createBucket(bucketName);
-    user = await StoreUser.create(admin, `obc-${namespace}-${bucketName}`);
-    await user.grantAccessTo(bucketName);
-    const { accessKeyId, secretAccessKey } = await user.s3.config.credentials();
-    const { hostname, port } = new URL(store.endpoint);
-    const known = {
-      ...rookClaim,
-      bucketName,
-      user: user.name,
-      accessKeyId,
-      secretAccessKey,
-      host: hostname,
-      port: Number(port),
-    };
-    await cluster.client.create(storageClassKind, {
-      metadata: { name: known.storageClassName },
-      provisioner: "rook-ceph.ceph.rook.io/bucket",
-      reclaimPolicy: "Delete",
-      parameters: { objectStoreName: "my-store", objectStoreNamespace: "rook-ceph" },
-    });
-    const { metadata } = await cluster.client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
-    const created = { ...known, uid: metadata.uid ?? "" };
-    await cluster.client.create(secretKind, secretOf(created));
-    await cluster.client.create(configMapKind, configMapOf(created));
-    const objectBucket = await cluster.client.create(objectBucketKind, obOf(created));
-    await cluster.client.patchStatus(objectBucketKind, objectBucket.metadata, { phase: "Bound" });
-    await cluster.client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
-    return created;
-  }
-
   /** A claim that the operator has not bound. */
   async function makePendingClaim(): Promise<void> {
     const { metadata } = await cluster.client.create(
@@ -125,29 +77,6 @@ describe("importing Rook claims unchanged", function () {
       obcOf({ ...rookClaim, name: "later", uid: "" }),
     );
     await cluster.client.patchStatus(objectBucketClaimKind, metadata, { phase: "Pending" });
-  }
-
-  /** The output of `kubectl get obc,ob,sc -A -o json`. */
-  async function listing(): Promise<string> {
-    const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind];
-    const lists = kinds.map(async ({ apiVersion, kind, ...names }) =>
-      (await cluster.client.list({ apiVersion, kind, ...names })).map((object) => ({
-        ...object,
-        apiVersion,
-        kind,
-      })),
-    );
-    return listOf((await Promise.all(lists)).flat());
-  }
-
-  /** Runs the tool as a user would, with kubectl's output piped in. */
-  async function runTool(input: string, folder: string) {
-    const args = ["import-claims", "--endpoint", `unix://${folders.socket}`, "--out", folder];
-    const child = spawn(process.execPath, [tool, ...args], { stdio: "pipe" });
-    const ended = new Promise<number | null>((resolve) => child.once("close", resolve));
-    child.stdin.end(input);
-    const [out, err, code] = await Promise.all([text(child.stdout), text(child.stderr), ended]);
-    return { out, err, code };
   }
 
   const objectOf = (kind: KubernetesKind, name = claim.name): Promise<KubernetesObject> =>
@@ -169,7 +98,8 @@ describe("importing Rook claims unchanged", function () {
     for (const name of fs.readdirSync(stack.folder)) {
       if (name !== "node_modules") fs.rmSync(path.join(stack.folder, name), { recursive: true });
     }
-    const { out, err, code } = await runTool(await listing(), stack.folder);
+    const args = ["import-claims", "--endpoint", `unix://${folders.socket}`, "--out", stack.folder];
+    const { out, err, code } = await runTool(args, await listClaims(cluster));
     assert.equal(code, 1);
     assert.equal(err.match(/^left out: /gm)?.length, 1);
     assert.match(err, /^left out: ObjectBucketClaim shop\/later has the phase "Pending"/m);
