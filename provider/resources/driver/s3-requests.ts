@@ -28,7 +28,7 @@ interface RequestInputs {
   readonly rotation?: unknown;
   readonly logicalName: string;
   readonly endpointOverride?: string | undefined;
-  readonly objects?: { readonly model: string };
+  readonly objects?: { readonly model: string; readonly adopted?: boolean | null };
 }
 
 /**
@@ -89,7 +89,9 @@ function validate(
 }
 
 /** An address that is set for workloads is deliberate, for example for Pods on the host's network. */
-function handsOutLoopback({ driver, endpointOverride }: Partial<RequestInputs>): boolean {
+function handsOutLoopback({ driver, endpointOverride, objects }: Partial<RequestInputs>): boolean {
+  // An adopted ObjectBucketClaim keeps the address that its operator wrote, so the Driver may use a forwarded port.
+  if (objects?.model === objectBucketModel && objects.adopted === true) return false;
   if ((endpointOverride ?? driver?.s3?.clientEndpoint ?? null) !== null) return false;
   return isLoopback(URL.parse(driver?.s3?.endpoint ?? "")?.hostname.replace(/[[\]]/g, "") ?? "");
 }

@@ -56,7 +56,7 @@ describe("importing Rook claims unchanged", function () {
     closeClient = () => {
       started.client.close();
     };
-    ({ claim, user } = await provisionRookClaim(store, admin, cluster));
+    ({ claim, user } = await provisionRookClaim(admin, cluster));
     await makePendingClaim();
     stack = await Stack.create({ source: "" }, { ...cluster.variables, PULUMI_COSI_TRACE: "1" });
   });

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { configMapKind, secretKind } from "../../../provider/kubernetes/object";
 import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
 import { startStore } from "../../../tools/local/store";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
@@ -22,8 +23,13 @@ describe("moving in from Rook without a running driver", function () {
     const [store, cluster] = await Promise.all([startStore(), Cluster.start({ controllerManager: false })]);
     stops.unshift(() => Promise.all([store.stop(), cluster.stop()]));
     const admin = new StoreAdmin(store);
-    const { claim, user } = await provisionRookClaim(store, admin, cluster);
+    const { claim, user } = await provisionRookClaim(admin, cluster);
     stops.unshift(() => user.remove().then(() => admin.cleanUp()));
+
+    const reference = { namespace: claim.namespace, name: claim.name };
+    const workloadObjects = () =>
+      Promise.all([configMapKind, secretKind].map((kind) => cluster.client.get(kind, reference)));
+    const original = await workloadObjects();
 
     const { text } = new Page("docs/object-bucket-claims.md");
     const [, command = ""] = /kubectl get obc,ob,sc -A -o json \| \S+pulumi-cosi (.*)/.exec(text) ?? [];
@@ -47,6 +53,7 @@ describe("moving in from Rook without a running driver", function () {
     await stack.succeed(["stack", "init", "test"]);
     assert.doesNotMatch(diagnostics(await stack.up(quickProgram)), /warning/);
     assert.equal(await listClaims(cluster), before);
+    assert.deepEqual(await workloadObjects(), original);
     await cluster.client.delete(storageClassKind, { name: claim.storageClassName });
     await stack.succeed(["preview", "--expect-no-changes", "--refresh"], quickProgram);
     assert.deepEqual(await admin.keysOf(user.name), [claim.accessKeyId]);

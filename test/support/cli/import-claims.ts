@@ -8,7 +8,6 @@ import {
   objectBucketKind,
   storageClassKind,
 } from "../../../provider/models/objectbucket/kinds";
-import type { Store } from "../../../tools/local/store-access";
 import type { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { StoreUser } from "../../drivers/s3/support/store-user";
 import type { Cluster } from "../kubernetes/cluster";
@@ -27,7 +26,6 @@ const tool = path.join(__dirname, "..", "..", "..", "dist", "cli", "main.js");
 
 /** A claim as Rook's operator provisions it: a bucket and user in the store, and five objects. */
 export async function provisionRookClaim(
-  store: Store,
   admin: StoreAdmin,
   cluster: Cluster,
 ): Promise<{ claim: RookClaim; user: StoreUser }> {
@@ -40,15 +38,13 @@ export async function provisionRookClaim(
   const user = await StoreUser.create(admin, `obc-${namespace}-${bucketName}`);
   await user.grantAccessTo(bucketName);
   const { accessKeyId, secretAccessKey } = await user.s3.config.credentials();
-  const { hostname, port } = new URL(store.endpoint);
+  // The claim keeps its address inside the cluster, which is not the one at which Pulumi reaches the store.
   const known = {
     ...rookClaim,
     bucketName,
     user: user.name,
     accessKeyId,
     secretAccessKey,
-    host: hostname,
-    port: Number(port),
   };
   await cluster.client.create(storageClassKind, {
     metadata: { name: known.storageClassName },
