@@ -11,7 +11,8 @@
  *   removal                 delete, after all creates
  *   refresh                 read, diff
  *
- * A *state entry* is one record in Pulumi's state. A resource has two while it is being replaced, or after that has failed.
+ * A *state entry* is one record in Pulumi's state. A resource has two while it is being replaced, or after that has
+ * failed.
  */
 import type { Origin } from "../contracts/origin";
 import type { SecretTarget } from "../kubernetes/target";
@@ -31,9 +32,11 @@ export interface Options {
   readonly __secretTarget?: SecretTarget;
   /** The Secret of an app component. */
   readonly workloadSecret?: WorkloadSecret;
-  /** The class of an access, if the program has only its name. */
+  /** Where to read an access's class in the cluster, if the program has only the name of the class. */
   readonly __liveClass?: LiveClass;
-  /** The store and the owners of an access's bucket. The program passes them, because `--target` may skip the bucket. */
+  /**
+   * The store and the owners of an access's bucket. The program passes them, because `--target` may skip the bucket.
+   */
   readonly bucketRecord?: BucketRecordInput;
   /** The settings that another resource of the program may declare for the same bucket. */
   readonly sharedSettings?: readonly string[];
@@ -57,11 +60,16 @@ interface MutableHistory<Inputs = unknown, Outputs = Inputs> {
    */
   phase: "undeclared" | "kept" | "condemned" | "new" | "created";
   options: Options;
-  /** The state entry that was checked or condemned. Absent under `--replace`, which never passes the entry to `check`. */
+  /**
+   * The state entry that was checked or condemned. Absent under `--replace`, which never passes the entry to `check`.
+   */
   entry?: Identity | undefined;
-  /** The program's inputs. */
+  /** The inputs that the program declares, as the last `check` received them. */
   inputs?: Inputs;
-  /** The inputs in the state, and the result of their `check`. The second `check` of a replacement receives neither. */
+  /**
+   * `stored` has the inputs in the state, and `checked` the result of the `check` that received them. Both are kept for
+   * the second `check` of a replacement, to which the engine passes neither.
+   */
   stored?: Inputs;
   checked?: Inputs | undefined;
   /** The replacement that `diff` has planned, with the outputs of the old entry. */
@@ -73,7 +81,12 @@ type Call<Properties = unknown> = readonly [Identity, Properties];
 
 export interface DiffStep<Inputs = unknown, Outputs = Inputs> {
   readonly history: History<Inputs, Outputs>;
-  /** `dependency`: the engine asks whether to delete the resource along with one that it replaces. */
+  /**
+   * Why the engine calls `diff`:
+   * - `program`: to compare the program's checked inputs with the state.
+   * - `refresh`: to compare the refreshed resource with the state.
+   * - `dependency`: to ask whether the resource must be deleted along with a dependency that is being replaced.
+   */
   readonly reason: "program" | "refresh" | "dependency";
 }
 
@@ -81,17 +94,18 @@ export interface DeleteStep<Inputs = unknown, Outputs = Inputs> {
   /** If the entry is being replaced, this history also describes the resource that replaces it. */
   readonly history: History<Inputs, Outputs>;
   /**
-   * - `removed`: nothing takes its place.
-   * - `deleteFirst`: its successor is created next.
-   * - `superseded`: its successor was created, in this run or in one that failed.
-   * - `unknown`: it is either removed, or replaced by force under a name that the calls do not connect to it.
+   * Why the engine deletes the state entry:
+   * - `removed`: the resource has left the program, or the stack is being destroyed.
+   * - `deleteFirst`: the resource is being replaced, and its successor is created next.
+   * - `superseded`: the resource's successor was already created, in this run or in one that failed.
+   * - `unknown`: either `removed`, or a forced replacement whose successor has another name and cannot be matched.
    */
   readonly removal: "removed" | "deleteFirst" | "superseded" | "unknown";
   /** The order that `diff` has planned for this entry. The option `deleteBeforeReplace` can override it. */
   readonly planned: "createFirst" | "deleteFirst" | undefined;
   /**
-   * A flag or an option replaces the entry, although `diff` has planned nothing. Under `--replace`, this is also true for an
-   * entry that an earlier, failed update has left behind.
+   * A flag or an option replaces the entry, although `diff` has planned nothing. Under `--replace`, this is also true
+   * for an entry that an earlier, failed update has left behind.
    */
   readonly isForced: boolean;
 }
@@ -106,13 +120,20 @@ export function isNew({ phase }: History): boolean {
   return phase === "new" || phase === "created";
 }
 
-/** Receives the calls of one run, and tells each what step it is in. */
+/**
+ * Tracks the provider calls of one run, and infers for each call which resource it is about and why the engine makes
+ * it.
+ */
 export class Steps {
-  /** Each history has several keys: the resource's ID in the program, its state entries, and the lineage of an access. */
+  /**
+   * The histories of all resources. Each is stored under several keys: the resource's ID in the program, its state
+   * entries, and for an access its `lineage`, the values that survive a rename or a key rotation.
+   */
   readonly #histories = new Map<string, MutableHistory>();
   /**
-   * The declared histories under the same keys, in one map for dynamic resources and one for the plugin's. A program
-   * can have one of each with the same key, and they would overwrite each other in `#histories`.
+   * The histories that `check` has seen, under the same keys as in `#histories`, but with one map for dynamic resources
+   * and one for the plugin's resources. A program can have a resource of each kind with the same key, and they would
+   * overwrite each other in `#histories`.
    */
   readonly #declared = new Map(
     [true, false].map((isDynamic) => [isDynamic, new Map<string, MutableHistory>()]),
@@ -126,8 +147,8 @@ export class Steps {
   ): History<Inputs, Outputs> {
     const { id, isDynamic } = identity;
     const found = stored === undefined ? this.#get(identity, id) : this.#find(stored[0]);
-    // A renamed resource keeps its old name in the state, and a new resource can take that name. So a history that another
-    // resource of the program has already declared is not reused.
+    // A renamed resource keeps its old name in the state, and a new resource can take that name. So a history that
+    // another resource of the program has already declared is not reused.
     const isOwn = found?.id === id && found.isDynamic === isDynamic;
     const history = found !== undefined && (!isDeclared(found) || isOwn) ? found : start(identity);
     Object.assign(history, { id, isDynamic, inputs, options, phase: stored === undefined ? "new" : "kept" });
@@ -152,7 +173,8 @@ export class Steps {
     if (checked !== undefined && isDeclared(checked))
       return { history: this.#index(entry, checked) as History<Inputs, Outputs>, reason: "program" };
     const history = this.of<Inputs, Outputs>(entry);
-    // Without a `check`, the caller is a refresh or the replacement of a dependency. Only the latter passes unknown inputs.
+    // Without a `check`, the caller is a refresh or the replacement of a dependency. Only the latter passes unknown
+    // inputs.
     if (!containsUnknown(news)) return { history, reason: "refresh" };
     if (!this.#histories.has(entry.id)) this.#histories.set(entry.id, history);
     return { history, reason: "dependency" };
@@ -175,8 +197,9 @@ export class Steps {
   /** Call before a `create`. */
   create<Inputs, Outputs>(identity: Identity): History<Inputs, Outputs> {
     const found = this.of(identity);
-    // After a rename, another resource can have the same stored ID and name at a different driver. If the history found is
-    // not waiting for a create, it is that resource's, so the ID in the program decides.
+    // `found` was looked up by the ID and name in the checked inputs. After a rename, another resource can have both at
+    // a different driver. If `found` is not waiting for a create, it belongs to that resource, so the ID in the program
+    // is used instead.
     const history = found.phase === "new" ? found : (this.#get(identity, identity.id) ?? found);
     return Object.assign(history, { phase: "created" }) as History<Inputs, Outputs>;
   }
@@ -186,8 +209,8 @@ export class Steps {
     const history = this.of<Inputs, Outputs>(identity);
     const { phase, plan, entry = identity } = history;
     const isEarly = phase === "condemned" || phase === "new";
-    // A failed update can leave a replaced entry beside its successor, and both share this history. The plan of this run's
-    // `diff` is about the successor, so it does not apply to the older entry.
+    // A failed update can leave a replaced entry beside its successor, and both share this history. The plan of this
+    // run's `diff` is about the successor, so it does not apply to the older entry.
     const isPlanned = isEarly || entryKey(entry) === entryKey(identity);
     const planned = isPlanned ? plan?.order : undefined;
     const isForced = isPlanned && plan === undefined && isNew(history);
@@ -196,12 +219,17 @@ export class Steps {
     return { history, removal: this.#mayBeReplaced(identity) ? "unknown" : "removed", planned, isForced };
   }
 
-  /** True if an entry that no call has connected to the program may still be deleted for a forced replacement. */
+  /**
+   * For a state entry that no `check` has matched: true if its delete may be part of a forced replacement, such as
+   * `--replace`, instead of a removal.
+   */
   #mayBeReplaced(identity: Identity): boolean {
-    // The engine deletes removed entries after all creates. While a create is pending, this delete may belong to it: for a
-    // renamed resource, `--replace` checks the new name and deletes the entry with the old one.
+    // The engine deletes removed resources only after all creates. So a delete that arrives while a create is pending
+    // may be the first half of a replacement: for a renamed resource, `--replace` checks the new name and deletes the
+    // old name's entry.
     if (this.all(identity.type).some((other) => other.phase === "new")) return true;
-    // `--replace` can also give an access a new lineage. Only the name then connects the old entry to the new resource.
+    // `--replace` can also give an access a new `lineage`. The old entry and the new resource then share only their
+    // resource ID.
     const sameName = this.#get(identity, identity.id);
     return sameName !== undefined && isNew(sameName) && sameName.entry === undefined;
   }
@@ -229,10 +257,13 @@ export class Steps {
       this.#index(identity, history);
   }
 
-  /** Tries the keys in order, but prefers a history that a call has connected to the program. */
+  /**
+   * Looks up the history under each key of `identity`, most specific first. Prefers a history that is not `undeclared`.
+   */
   #find(identity: Identity): MutableHistory | undefined {
     const found = keysOf(identity).map((key) => this.#get(identity, key));
-    // Without a lineage, match by name, unless that resource was checked against a different state entry.
+    // A resource without a `lineage` is also looked up by its resource ID alone. That match is ignored if it was
+    // checked against a state entry with another ID, because it is then a renamed resource that has taken over this ID.
     const named = identity.lineage === undefined ? this.#get(identity, identity.id) : undefined;
     if ((named?.entry ?? identity).id === identity.id) found.push(named);
     return (
@@ -246,8 +277,8 @@ export class Steps {
   }
 
   /**
-   * Prefers a history of the caller's own kind. It falls back to any, because an alias can move an entry to or from the
-   * plugin.
+   * Looks up a key, first among the resources of the same kind as the caller: dynamic, or of the plugin. It then tries
+   * all resources, because an alias can move a state entry from one kind to the other.
    */
   #get({ isDynamic }: Identity, key: string): MutableHistory | undefined {
     return this.#declared.get(isDynamic)?.get(key) ?? this.#histories.get(key);
@@ -268,8 +299,8 @@ function entryKey({ id, name }: Identity): string {
 }
 
 /**
- * The keys under which a call's history is stored, most specific first. A lineage that is unknown in a preview is left out,
- * because it would be equal for different accesses.
+ * The keys under which a call's history is stored, most specific first. A lineage that is unknown in a preview is left
+ * out, because it would be equal for different accesses.
  */
 function keysOf(identity: Identity): string[] {
   const { type, lineage = [] } = identity;

@@ -1,4 +1,4 @@
-// The grant and the revoke of a bucket's own account. Only the contract cosi-2020-02 gives a bucket one.
+// Grants and revokes a bucket's own account. A bucket has an account only with the contract cosi-2020-02.
 import { requireRevoked } from "../../keys/not-found";
 import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import { outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
@@ -79,7 +79,10 @@ async function sendGrant(
   return reply;
 }
 
-/** GRPC-056: some drivers issue a new key for every attempt, and the state has only the key of the last one. */
+/**
+ * Warns that an earlier grant may have left a valid key behind. Some drivers issue a new key for every attempt, and the
+ * state has only the key of the last attempt (GRPC-056).
+ */
 export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedInputs): void {
   ctx.log.warn(
     "bucket",
@@ -88,7 +91,12 @@ export function warnOfEarlierAccount(ctx: RunContext, { name, driver }: CheckedI
   );
 }
 
-/** Repeats an unconfirmed grant to get its account. Returns `null` if none was created. */
+/**
+ * A revoke needs the account, which a grant with a lost response has not returned. Repeats that grant to get the
+ * account.
+ *
+ * @returns `null` if the driver's error proves that no account was created.
+ */
 export async function recoverAccount(
   ctx: RunContext,
   outputs: BucketOutputs,
@@ -112,7 +120,7 @@ function issuedOf({ issued }: GrantedAccess): IssuedCredential | null {
   return issued?.[0] ?? null;
 }
 
-/** Revokes the account of a retained bucket. */
+/** Revokes the bucket's own account without deleting the bucket. Skips an account that another resource now uses. */
 export async function revokeBucketAccount(
   ctx: RunContext,
   outputs: BucketOutputs,

@@ -16,7 +16,10 @@ import { explanationOf } from "./missing-bucket";
 import type { BucketInputs, CheckedInputs } from "./state";
 import { targetOf } from "./target";
 
-/** An adoption succeeds with a warning if the store does not respond, so its lookup does not wait long. */
+/**
+ * The time limit for checking that a bucket exists. It is short, because after a timeout the bucket is still adopted,
+ * with a warning.
+ */
 const lookupLimitSeconds = 20;
 
 export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInputs): void {
@@ -37,7 +40,11 @@ export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInp
   );
 }
 
-/** Verifies that a bucket exists before it is adopted, if its driver can tell. @throws CosiError `BucketNotFound` */
+/**
+ * Verifies that a bucket exists before it is adopted. Does nothing if the driver has no call that reads a bucket.
+ *
+ * @throws CosiError `BucketNotFound`
+ */
 export async function requireExisting(
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -9,8 +9,8 @@ import type { BucketOutputs } from "./state";
 import { targetOf } from "./target";
 
 /**
- * The other IDs under which a resource can use this bucket. Aliases change in the store, so they are read when a
- * decision depends on them, and never stored.
+ * The other names that the store has for this bucket (Garage's bucket aliases, not Pulumi's). Another resource can use
+ * the bucket under any of them. They can change in the store, so they are read when needed and never kept in the state.
  *
  * @throws if the store does not respond, because an unknown alias may be in use.
  */

@@ -22,7 +22,10 @@ import { warnOfLostRecord } from "./lost-record";
 import { recordPolicy } from "./recorded-policy";
 import { isOwned, type BucketInputs, type BucketOutputs } from "./state";
 
-/** Makes every driver call of a bucket or database state which store and which owner it expects. */
+/**
+ * Creates the guard for buckets and databases. Within the guard's scope, each driver call carries the expected store
+ * and owner, so that the driver can reject a call that would reach another store or another stack's bucket.
+ */
 export function bucketGuard(ctx: RunContext) {
   return new OperationGuard(ctx, expectation);
 }
@@ -41,12 +44,13 @@ export async function updateInStore(
   if (isMissing()) throw missingBucket(olds, await findUrn(ctx, olds));
   const { __policyUnrecorded: wasUnrecorded = false, ...current } = afterMove(olds, news);
   const { driver, deletionPolicy = "Retain" } = news;
-  // A later step can fail and still store the new policy in the state. The store's record is written first, so that it
-  // agrees.
+  // A changed deletion policy is written to the store before `apply`. If `apply` fails, the state can still get the new
+  // policy, and the store's ownership record must then have it too.
   const isDue = wasUnrecorded || deletionPolicy !== olds.deletionPolicy;
   const outcome = isDue ? await recordPolicy(ctx, { ...olds, driver }, deletionPolicy) : undefined;
   if (outcome !== "unrecorded") return apply(ctx, current, news);
-  // The store still says `Delete`, so an older state could delete the data. The mark makes the next update try again.
+  // The store could not record `Retain` and still says `Delete`, so a destroy from an older state could delete the
+  // data. `__policyUnrecorded` makes the next update write the policy again, whether `apply` succeeds or fails.
   const mark = { __policyUnrecorded: true };
   const { outs } = await apply(ctx, current, news).catch((error: unknown) => {
     throw withProperties(error, (properties) => ({ ...properties, ...mark }));
@@ -60,7 +64,10 @@ export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undef
   else if (olds !== undefined) warnOfLostRecord(ctx, olds);
 }
 
-/** Tells the bucket's accesses in this run which store and owners their grants must expect. */
+/**
+ * Records the bucket's store and owners in the run context. The grants of the bucket's accesses read them there, so
+ * that the driver can reject a grant in another store or for another stack's bucket.
+ */
 export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
   const { store, buckets } = expectation(bucket, undefined);
   const record = { store, ownership: buckets[0]?.[1] };
@@ -69,8 +76,8 @@ export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: Buck
 }
 
 /**
- * Calls `publish` after a create or update. The owners also go into the outputs, for a run in which `--target` skips
- * the bucket.
+ * Calls `publish` after a create or update, and adds the bucket's owners to the outputs. The bucket's accesses read the
+ * owners from those outputs in a later run in which `--target` skips the bucket.
  */
 export function published<Result extends { outs?: BucketOutputs }>(
   ctx: RunContext,
@@ -87,14 +94,20 @@ function isMissing(): boolean {
   return storeScope.getStore()?.presence === "missing";
 }
 
-/** @param olds Absent in a create. @param news Absent in a refresh and in a delete. */
+/**
+ * The store and the owners that the driver must find during one operation.
+ *
+ * @param olds Absent in a create.
+ * @param news Absent in a refresh and in a delete.
+ */
 function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undefined): Expectation {
-  // With cosi-2020-02, the resource also has an account, even if it adopts its bucket.
+  // `account` holds the owners that this resource may have had. It is needed even for an adopted bucket, because with
+  // cosi-2020-02 the resource still owns the bucket's account.
   const account = ownershipOf(olds, news, (bucket) => !isOwned(bucket) || hasUniqueName(bucket));
   const terms = { account, ...recordTerms(olds, news) };
   if (olds === undefined) return { ...terms, store: undefined, buckets: [], created: undefined };
-  // During a transfer the bucket still has its former owner, so the guard must not expect ours. The transfer checks
-  // that owner.
+  // While `takeOwnershipFrom` is being applied, the bucket still has its former owner, so the guard must not expect
+  // this stack as the owner. `takeOwnership` checks the former owner instead.
   const ownership = isOwned(olds) && !isTransfer(olds, news) ? account : undefined;
   return {
     ...terms,
@@ -105,13 +118,17 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
   };
 }
 
-/** The deletion policy that a create or a transfer writes to the store's record, and whether `protectData` applies to it. */
+/**
+ * The values for the store's ownership record: the deletion policy, which only a create or a transfer of ownership
+ * writes here, and the `protectData` flag.
+ */
 function recordTerms(olds: BucketOutputs | undefined, news: BucketInputs | undefined) {
   const isCreate = (olds?.bucketId ?? null) === null;
   return {
     policy: isCreate || isTransfer(olds, news) ? news && (news.deletionPolicy ?? "Retain") : undefined,
-    // With `protectData`, the driver marks data that is older than its resource, so that a revert cannot delete it. A
-    // transfer in an update needs no mark: its revert is another update, which deletes nothing.
+    // A create can return a bucket that already has data. Reverting the program would then delete the resource, and
+    // that data with it. With `protectData`, the driver marks such a bucket in the create and checks the mark in the
+    // delete. An update needs no mark, even if it takes ownership: its revert is another update, which deletes nothing.
     protectData: (isCreate || news === undefined) && (news ?? olds)?.protectData !== false,
   };
 }
@@ -125,8 +142,9 @@ function deletesContents(olds: BucketOutputs): boolean {
 }
 
 /**
- * True if a bucket follows its Driver to a new store without a check. An adopted bucket has no ownership record that could
- * prove the move, so it is exempt as long as the update writes nothing to it.
+ * True if the Driver's store settings have changed, and this adopted bucket may switch to the new store without a
+ * comparison of the two stores. An adopted bucket has no ownership record of this stack that could prove the move. The
+ * switch is allowed only if the update writes neither settings nor an owner to the bucket.
  */
 function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boolean {
   if (news === undefined || storeOf(olds) === undefined || isOwned(olds) || hasAccount(olds)) return false;
@@ -134,7 +152,10 @@ function followsDriver(olds: BucketOutputs, news: BucketInputs | undefined): boo
   return writes === undefined && isReconfigured(olds.driver, news.driver);
 }
 
-/** In another store, a bucket is treated like a restored one: it must exist, and all its settings are written. */
+/**
+ * The state from which an update continues. If the Driver now reaches another store, it sets `bucketMissing`, which
+ * makes the update verify that the bucket exists there and write all its settings again.
+ */
 function afterMove(olds: BucketOutputs, news: BucketInputs): BucketOutputs {
   if (followsDriver(olds, news)) return { ...olds, bucketMissing: true };
   const scope = storeScope.getStore();

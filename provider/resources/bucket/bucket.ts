@@ -214,7 +214,8 @@ export class Bucket extends DynamicResource {
     this.driverName = driver.driverName;
     this.#driver = driver;
     this.#name = name;
-    // `check` keeps the policy of a named class, whatever the program says.
+    // A bucket with `bucketClassName` keeps the policy that it first copied from the class, so a later `Retain` in the
+    // program does not apply and is not announced. The bucket of a claim, which has `objects`, is an exception.
     if (args.bucketClassName === undefined || args.objects !== undefined)
       announceRetain(name, this, args, opts);
   }

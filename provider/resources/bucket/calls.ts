@@ -136,8 +136,9 @@ function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): vo
 }
 
 /**
- * Decides whether a bucket that already exists becomes this resource's. A generated name can only exist because of our
- * own earlier attempt (GRPC-039). An explicit name may belong to someone else, and is adopted only on request (GRPC-036).
+ * Handles ALREADY_EXISTS: decides whether this resource takes the existing bucket, or fails. A bucket with a generated
+ * name can only come from an earlier attempt of this resource (GRPC-039). A bucket with an explicit name may belong to
+ * someone else, and is adopted only with `nameAsId` (GRPC-036).
  *
  * @param mayBeOurs An attempt whose response was lost may have created the bucket.
  */
@@ -175,8 +176,8 @@ function handleAlreadyExists(
 }
 
 /**
- * K02-111: with cosi-2020-02, only the response that created a bucket has its credentials, so an existing one is
- * useless.
+ * The error for ALREADY_EXISTS with cosi-2020-02. Only the response that created a bucket has its credentials, so the
+ * resource cannot use a bucket that already exists (K02-111).
  */
 function lostCredentialsError(
   inputs: CheckedInputs,
@@ -209,7 +210,10 @@ function lostCredentialsError(
   );
 }
 
-/** How to adopt the bucket that already exists. Empty for a component, because it has no `nameAsId` input. */
+/**
+ * The sentence on adoption that ends a `BucketAlreadyExists` error. `nameAsId` is never suggested to a claim or an app
+ * component, which lack that input.
+ */
 function adoptionAdvice(ctx: RunContext, inputs: CheckedInputs): string {
   const { nameAsId = false, objects, parent, driver } = inputs;
   if (objects !== undefined) return "";
@@ -242,13 +246,15 @@ export async function recoverBucket(
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
     const { object } = contractTerms(outputs.driver);
-    // A bundled driver returns OK for a bucket that our earlier attempt created. ALREADY_EXISTS means that it is not ours.
+    // A bundled driver returns OK for a bucket that our earlier attempt created. ALREADY_EXISTS means that it is not
+    // ours.
     if (isAlreadyExists(cause) && servesExtension(ctx, outputs.driver)) {
       const text = `its creation was never confirmed, and the ${object} of that name is not recorded as this resource's. It was not deleted.`;
       ctx.log.warn(object, outputs.name, text);
       return null;
     }
-    // The create's own error advises `pulumi up`. The user may be running `destroy`, so only its cause is quoted.
+    // The error from `createBucket` advises `pulumi up`, but the user may be running `destroy`. So the message quotes
+    // the underlying driver error instead, except for ALREADY_EXISTS, where the advice is still needed.
     const detail = isAlreadyExists(cause)
       ? errorDetail(error)
       : `${errorDetail(cause ?? error)} Then repeat the command.`;
@@ -266,7 +272,10 @@ interface RecoveredBucket {
   readonly issued?: IssuedCredential | undefined;
 }
 
-/** K02-097: with cosi-2020-02, ALREADY_EXISTS returns no ID. The name serves as one if nobody else can have used it. */
+/**
+ * Repeats an unconfirmed create with cosi-2020-02, to get the bucket's ID. ALREADY_EXISTS carries no ID, so the
+ * bucket's name is then used as the ID, but only if nobody else can have chosen that name (K02-097).
+ */
 async function recoverByName(
   ctx: RunContext,
   outputs: BucketOutputs,
@@ -308,8 +317,8 @@ export async function deleteBucket(
 }
 
 /**
- * Sends `DriverDeleteBucket`, or the delete call of another contract. It needs no state entry, because the last access of
- * a bucket can also delete that bucket.
+ * Sends `DriverDeleteBucket`, or the delete call of another contract. It takes a request instead of the bucket's state,
+ * because the delete of a bucket's last access also calls it, and does not have that state.
  *
  * @param name The name used in messages.
  */
@@ -336,8 +345,9 @@ export async function deleteAtDriver(
         `the driver returned NOT_FOUND instead of OK. The ${object} counts as deleted`,
       );
     } else if (!succeededEarlier(error)) {
-      // The error asks the user to empty the bucket. During a move, two stores have a bucket of this name, so this line
-      // names only a store that has responded, never the one in the state.
+      // FAILED_PRECONDITION asks the user to empty the bucket, so the log says in which store. During a move, two
+      // stores have a bucket of this name, and the state may name the wrong one. Only the store that responded is
+      // printed.
       if (hasCode(error, status.FAILED_PRECONDITION))
         ctx.log.info(`Could not delete ${described(storeScope.getStore()?.reported ?? "")}.`);
       throw error;

@@ -85,8 +85,8 @@ export async function update(
 }
 
 /**
- * The new inputs with the stored parameters. If an update fails before the driver has the new ones, the retry must see
- * a change.
+ * The new inputs, but with the old parameters. An update that fails before the driver has accepted the new parameters
+ * saves these inputs, so that the next update still sees changed parameters and sends them.
  */
 function withParametersOf(
   { parameters = {}, secretParameters }: BucketOutputs,
@@ -125,7 +125,10 @@ async function resend(
   );
 }
 
-/** Compares the Kubernetes objects with the state. COSI has no call that reads a bucket. */
+/**
+ * Refreshes the resource by comparing its Kubernetes objects with the state. The bucket itself is not read here,
+ * because COSI has no call for that.
+ */
 export async function read(
   ctx: RunContext,
   id: string,
@@ -168,7 +171,8 @@ async function provision(
   { earlierAttempt }: { earlierAttempt: boolean },
 ): Promise<KnownBucket> {
   const { existingBucketId, takeOwnershipFrom } = inputs;
-  // With cosi-2020-02, adopting a bucket grants an account. That grant fails for a missing bucket, so no lookup is needed.
+  // With cosi-2020-02, adopting a bucket grants an account. That grant fails for a missing bucket, so no lookup is
+  // needed.
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
     await (takeOwnershipFrom === undefined
       ? requireExisting(ctx, inputs, existingBucketId)
@@ -177,7 +181,8 @@ async function provision(
   const lifecycle = lifecycleOf(ctx, inputs, { overwritesPolicy: true });
   const before = await lifecycle?.beforeCreate();
   if (before?.blocked !== undefined) throw blockedCreate(inputs, before.blocked, before);
-  // Even a failed call may create the bucket, so other resources of this run must know of the request before it is sent.
+  // Even a failed call may create the bucket, so other resources of this run must know of the request before it is
+  // sent.
   const resource = identifyBucket(inputs).id;
   if (inputs.existingBucketId === undefined) ctx.buckets.recordRequest(ownedBucket(inputs, null), resource);
   else ctx.buckets.keep(ownedBucket(inputs, null));
@@ -198,7 +203,10 @@ async function provision(
   return created;
 }
 
-/** The error for a create that was not sent, but has changed Kubernetes objects that only a later delete can release. */
+/**
+ * The error for a create that was stopped before the driver call, but after it had changed Kubernetes objects. The
+ * error keeps the resource in the state as failed, because only the resource's delete can release those objects.
+ */
 function blockedCreate(
   inputs: CheckedInputs,
   reason: string,
@@ -209,11 +217,15 @@ function blockedCreate(
   const adopted =
     bucketId !== undefined && !hasAccount(inputs) ? { bucketId, bucketInfo, adopted: false } : null;
   const error = failedBucket(inputs, adopted, reason);
-  // Every call is first noted in an annotation. Without one, no earlier run can have issued credentials either.
+  // Each driver call is noted in an annotation before it is sent. Without that annotation, `earlierAttempt` is false:
+  // no run has issued credentials, so the later delete has nothing to revoke.
   return hasAccount(inputs) && !earlierAttempt ? withNothingCreated(error) : error;
 }
 
-/** Makes the driver call, if one is needed. After a failure that created nothing, it releases the Kubernetes objects. */
+/**
+ * Creates the bucket, or adopts `existingBucketId`. An adoption calls the driver only with cosi-2020-02, to grant an
+ * account. If a call fails without creating anything, the changes to the Kubernetes objects are rolled back.
+ */
 async function adoptOrCreate(
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -1,4 +1,5 @@
-// A bucket whose name is still in the store, but not with the stack's ownership record. For a refresh and for `status`.
+// Reports a bucket that exists in the store, but whose ownership record is missing or names another stack. A refresh
+// and `pulumi-cosi status` both use this file.
 import { noOwner, type RecordState } from "../../contracts/metadata";
 import { knownContract } from "../../contracts/registry";
 import { storeScope, type StoreScope } from "../../driver/call/store-scope";
@@ -7,7 +8,12 @@ import { withCode } from "../../util/errors";
 import { nameInputOf } from "../../util/type-token";
 import { isOwned, type BucketOutputs } from "./state";
 
-/** What the driver has found for a bucket that the stack owns. `undefined` if the record proves nothing. */
+/**
+ * The state of the ownership record that the driver found on a bucket that this stack owns. `copy` means that the
+ * record is missing because the bucket was copied from another store.
+ *
+ * @returns `undefined` if the bucket is adopted or missing, or if the record's owner could not be compared.
+ */
 export function recordIn(
   scope: StoreScope | undefined,
   bucket: BucketOutputs,
@@ -15,12 +21,18 @@ export function recordIn(
   if (scope?.presence !== "present" || scope.record === undefined || !isOwned(bucket)) return undefined;
   if (scope.record === "none")
     return bucket.__isCopy === true || scope.formerStore !== undefined ? "copy" : "none";
-  // An older state may not list all the owners that the stack has had.
+  // An older state may not list all the owner IDs that the stack has had, and the stack's own record could then look
+  // foreign. So the driver's result counts only if the list is complete and was sent for this bucket.
   const isCompared = scope.ownersAreComplete && scope.owners.buckets.includes(bucket.bucketId ?? "");
   return isCompared ? scope.record : undefined;
 }
 
-/** Never advises `--replace`, because the bucket may have data. @param shown The bucket's name in messages. */
+/**
+ * Explains a missing or foreign ownership record, and how to recover. The text never advises `--replace`, because the
+ * bucket may have data.
+ *
+ * @param shown The bucket's name in messages.
+ */
 export function describeLostRecord(record: "none" | "other", bucket: BucketOutputs, shown: string): string {
   if (record === "other") {
     return (
@@ -35,7 +47,9 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
   if (bucket.objects !== undefined || knownContract(bucket.driver.contract)?.grantsAtCreate === true)
     return `${problem} This kind of resource cannot write the record again, but can go on using the bucket.`;
   const inputs = `existingBucketId: ${JSON.stringify(shown)} and takeOwnershipFrom: "${noOwner}"`;
-  // Only a change of `takeOwnershipFrom` writes the record, and a `Delete` bucket cannot be replaced.
+  // The advice can need an earlier update. Setting `existingBucketId` replaces the resource, which is rejected under
+  // `Delete`. And the record is written only when `takeOwnershipFrom` changes, so a present value must be removed
+  // first.
   const preparation = [
     ...(bucket.deletionPolicy === "Delete" ? ['with deletionPolicy: "Retain"'] : []),
     ...(bucket.takeOwnershipFrom === undefined ? [] : ["without takeOwnershipFrom"]),
@@ -44,7 +58,10 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
   return `${problem} To own it again, ${first}set ${inputs} in place of any ${nameInputOf(bucket.parent)}, and run \`pulumi up\`.`;
 }
 
-/** Call in the guard's scope. Notes nothing in the state, because no update could tell whose bucket it is. */
+/**
+ * Warns if the bucket's ownership record is missing or names another owner. The state is not changed, because an update
+ * could not repair this: only the user knows whose bucket it is. Call it in the scope of `bucketGuard`.
+ */
 export function warnOfLostRecord(ctx: RunContext, bucket: BucketOutputs): void {
   const record = recordIn(storeScope.getStore(), bucket);
   if (record !== "none" && record !== "other") return;

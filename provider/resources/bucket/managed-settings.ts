@@ -12,14 +12,18 @@ export function managedFields(olds: BucketOutputs): readonly SettingField[] {
   return olds.__managedSettings ?? declaredFields(olds.settings);
 }
 
-/** True if the store may lack the stored settings, because an update failed or the bucket went missing. */
+/**
+ * True if the bucket's settings in the store may differ from those in the state, because an update did not write them
+ * all or the bucket went missing.
+ */
 export function isIncomplete(olds: BucketOutputs): boolean {
   return olds.__managedSettings !== undefined || olds.bucketMissing === true;
 }
 
 /**
- * True if another resource of this run may have taken away a setting that this one has had since an earlier run. It has
- * either removed the setting, or created the adopted bucket again, as `--replace` does for a lost bucket.
+ * True if a setting in this resource's state may be gone from the store because of another resource in this run. That
+ * resource has either removed the setting, or created the bucket again that this resource adopts, as `--replace` does
+ * for a lost bucket.
  */
 export function lostSetting(ctx: RunContext, olds: BucketOutputs): boolean {
   const { driver, existingBucketId } = olds;
@@ -41,8 +45,8 @@ export function settingOf({ driver, name, bucketId }: BucketOutputs, field: stri
 }
 
 /**
- * False for `emptyOnDelete` on an adopted bucket. Writing it there would change what the delete of the bucket's owner
- * does.
+ * Whether this resource may write the setting. False only for `emptyOnDelete` on an adopted bucket, because that
+ * setting decides whether the bucket's owner deletes the objects along with the bucket.
  */
 export function appliesTo(bucket: Origin, field: SettingField): boolean {
   return field !== "emptyOnDelete" || isOwned(bucket);
@@ -56,8 +60,8 @@ export function isAdopted({ adopted, existingBucketId }: Origin): boolean {
 }
 
 /**
- * The settings whose stored value is known to be the last one written. The driver gets those values to recognize a
- * stale read.
+ * The settings whose value in the state is known to be the last one written to the store. The update sends those values
+ * to the driver, which uses them to recognize a stale read from the store.
  */
 export function knownFields(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): SettingField[] {
   const isCertain =
@@ -66,8 +70,8 @@ export function knownFields(ctx: RunContext, olds: BucketOutputs, news: BucketIn
     !parametersChanged(olds, news) &&
     olds.parametersUnsettled !== true &&
     olds.takeOwnershipFrom === news.takeOwnershipFrom;
-  // A stale read can show versioning as never enabled, and the driver would then skip suspending it. So when the program
-  // turns versioning off, the stored `true` is sent even if it is uncertain.
+  // A stale read can show versioning as never enabled, and the driver would then skip suspending it. So when the
+  // program turns versioning off, the state's `versioning: true` is sent even if it may never have been written.
   return declaredFields(olds.settings).filter(
     (field) =>
       appliesTo(olds, field) &&

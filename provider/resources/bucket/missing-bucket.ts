@@ -27,8 +27,8 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
 }
 
 /**
- * The bundled driver's explanation of a NOT_FOUND for a bucket that its store has under another name. It is recognized by
- * the advice after a semicolon, which a plain NOT_FOUND lacks.
+ * Extracts the explanation from a NOT_FOUND in which the bundled driver says that the store has the bucket under
+ * another name. Only that message has advice after a semicolon, so a plain NOT_FOUND gives `undefined`.
  */
 export function explanationOf({ details }: DriverError): string | undefined {
   return /^cannot [^:]*: (.*; .*)$/.exec(details.reason)?.[1];
@@ -46,7 +46,8 @@ export function warnOfMissingBucket(ctx: RunContext, bucket: BucketOutputs, urn?
 }
 
 /**
- * The value with which `--replace` selects the bucket. Providers are not told their URN, so it comes from the state.
+ * The URN, or URN pattern, that an error tells the user to pass to `pulumi up --replace`. A dynamic provider does not
+ * receive the resource's URN, so it is looked up in the state.
  *
  * @returns `undefined` unless exactly one resource has the bucket's name, apart from those that adopt the bucket.
  */
@@ -57,7 +58,8 @@ export async function findUrn(ctx: RunContext, bucket: BucketOutputs): Promise<s
   const { parent = "", logicalName } = inputs;
   const kind = contractTerms(bucket.driver).object === "bucket" ? "Bucket" : "Deployment";
   const declared = childUrn(parent, `${dynamicPrefix}cosi:${kind}`, logicalName);
-  // The program renames the resource with an alias, and the state keeps the old URN while the update fails. Pulumi then
-  // ignores the old URN and rejects the new one, because the state lacks it. It accepts a pattern for the new one.
+  // The URNs differ if the program renames the resource with an alias: the state keeps the old URN until an update
+  // succeeds. `--replace` then ignores the old URN, and rejects the new URN because the state lacks it. It does accept
+  // a pattern that matches the new URN.
   return declared === belowStack(stored) ? stored : `**::${declared}`;
 }

@@ -14,6 +14,7 @@ export function computeBucketName(inputs: BucketInputs): string {
 export function hasUniqueName(inputs: CheckedInputs): boolean {
   const { name, objects } = inputs;
   if (objects !== undefined) return objects.claim !== null && name.includes(objects.claim.uid);
-  // Old state lacks `nameComputed`. Generating the name again is only a fallback, because it fails if the seed has changed.
+  // Old state lacks `nameComputed`, so the name is generated again and compared. That is only a fallback, because it
+  // does not recognize a generated name once the Driver's seed has changed.
   return inputs.nameComputed ?? name === computeBucketName(inputs);
 }

@@ -12,16 +12,18 @@ import { aliasesOf } from "./aliases";
 import { ownedBucket, type BucketHistory, type BucketOutputs } from "./state";
 
 /**
- * Recognizes this situation: a failed update gave the resource a new bucket, and the user has reverted the program by
- * removing `name`. Removing a name keeps the new bucket, so Pulumi now deletes the entry of the old one, which is the
- * bucket that the user wants back. Returns true, and warns with the name that returns to it.
+ * True if Pulumi is deleting a bucket that the user has tried to return to. A failed update replaced the bucket and
+ * left its entry in the state, and the user then reverted the program. A program without `name` keeps the newer bucket,
+ * so Pulumi still deletes the older entry. The caller then retains the older bucket, and a warning gives the `name`
+ * that returns to it.
  */
 export function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
   const { name, driver, parent, nameComputed, nothingMade } = outputs;
   const { stored, inputs } = history;
   if (stored === undefined || nothingMade === true) return false;
   const { name: successor = name, existingBucketId } = stored;
-  // An equal explicit name does not prove that the successor is the same bucket: a copy in another store has it too.
+  // `successor` is the name of the newer bucket. Even if it equals the older bucket's explicit name, the two can be
+  // different buckets, because a copy in another store has the same name.
   const isDeclared =
     nameComputed === true
       ? successor !== name && existingBucketId === undefined && ctx.records.of(history).nextName === name
@@ -39,7 +41,8 @@ export function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history
 }
 
 /**
- * True if another resource of this run uses or declares a bucket that would be deleted, under its ID or an alias.
+ * True if another resource of this run uses or declares this bucket, under its ID or under an alias in the store.
+ * Always false for an adopted bucket or one whose stored policy is `Retain`, because it is not deleted anyway.
  *
  * @throws CosiError `OwnershipUnclear`
  */
@@ -60,8 +63,8 @@ async function isInUseAs(ctx: RunContext, outputs: BucketOutputs, bucketId: stri
   const bucket = ownedBucket(outputs, bucketId);
   const entry = identifyBucket(outputs).id;
   const distinctFrom = [];
-  // A resource of another Driver may have the same ID. Two Drivers can reach one store at different addresses, so the
-  // other driver is asked whether it serves this bucket's store.
+  // A resource of another Driver may have a bucket with the same ID. That is the same bucket if both Drivers reach one
+  // store, even at different addresses. So the other driver is asked whether it serves this bucket's store.
   for (const driver of ctx.buckets.isInUse(bucket, entry) ? [] : ctx.buckets.otherDrivers(bucket)) {
     const isSame = await servesStoreOf(ctx, { ...outputs, bucketId }, driver);
     if (isSame === true) ctx.buckets.keep({ driver: outputs.driver, ids: bucket.ids });

@@ -6,10 +6,13 @@ import { CosiError } from "../../util/errors";
 import { isRecord, secretOutput, tryParseJson } from "../../util/values";
 import type { BucketOutputs } from "./state";
 
-/** The store's earlier values, by setting. */
+/** For each setting, the value that the bucket had before this resource first wrote it. */
 export type Overwritten = Readonly<Record<string, unknown>>;
 
-/** The first write of some settings to an existing bucket. */
+/**
+ * Settings that this resource is about to write to an existing bucket for the first time. `stored` has the store's
+ * current values, and `wanted` the program's.
+ */
 export interface FirstWrite {
   readonly fields: readonly SettingField[];
   readonly stored: WireSettings;
@@ -19,9 +22,11 @@ export interface FirstWrite {
 }
 
 /**
- * Prints and returns the values that a first write overwrites (DATA-013).
+ * Warns of each value in the store that this resource's first write of a setting will overwrite, and returns those
+ * values (DATA-013).
  *
- * @throws CosiError `DataProtected` if it would weaken the protection of an adopted bucket.
+ * @throws CosiError `DataProtected` if the write would weaken a protected bucket's object lock or drop a Deny
+ * statement.
  */
 export function reportOverwritten(ctx: RunContext, name: string, write: FirstWrite): Overwritten {
   const { stored, wanted, isProtected } = write;

@@ -6,7 +6,7 @@ import { modelNamed } from "../model-registry";
 import type { BucketOutputs, CheckedInputs, StoredBucket } from "./state";
 import { policyInput } from "./retention";
 
-/** The cause of a replacement that bypasses `diff`. */
+/** How messages name the cause of a replacement that a resource option forces, without `diff` having planned it. */
 export const byOption = "replacementTrigger, replaceWith or a similar option";
 
 /** OBC-076: the message for a claim whose parameters have changed, which COSI cannot apply to an existing bucket. */
@@ -18,8 +18,8 @@ export function parametersMessage({ name, driver: { driverName }, adopted }: Buc
 }
 
 /**
- * GRPC-016: a replacement cannot get a new bucket under a retained bucket's name. The driver would return the old one,
- * or fail.
+ * The message for a replacement that requests the name of the old bucket, although that bucket is retained. The driver
+ * would return the old bucket or fail, instead of creating a new one (GRPC-016).
  */
 export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]): string {
   const { driver, bucketId, objects } = olds;
@@ -56,8 +56,8 @@ export function dataProtectedMessage(
     lostClaim === null
       ? "set protectData to false and run pulumi up before this change"
       : "set protectData to false and run pulumi up";
-  // The other advice needs an earlier update. That is impossible while the resource in `replaceWith` is halfway through its
-  // own replacement, so removing the option is offered too.
+  // Changing the policy or `protectData` needs an update of its own. No such update can succeed while the resource
+  // named in `replaceWith` is halfway through its replacement, so the message also offers to remove the option.
   const toAvoid = replaces.some((cause) => [byOption, "replaceWith"].includes(cause))
     ? " To leave it as it is, remove that option."
     : "";
@@ -67,7 +67,10 @@ export function dataProtectedMessage(
   );
 }
 
-/** For a replacement that deletes first, in an update that also changes the address of the store. */
+/**
+ * The message for a replacement that would delete the old bucket first, in an update that also changes the store's
+ * address.
+ */
 export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonly string[]): string {
   return (
     `${replacement(olds, replaces)}, while its Driver changes the store's address. That would delete the data at the new ` +
@@ -89,7 +92,10 @@ function retentionAdvice(
     : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
 }
 
-/** How to apply a setting that the driver accepts only for an adopted bucket. */
+/**
+ * The steps that let the user adopt the bucket and then apply `field`, which the driver has rejected with the advice to
+ * adopt.
+ */
 export function adoptionSteps(bucket: CheckedInputs, field: SettingField): string {
   const { objects, parent, nameComputed, deletionPolicy, settings } = bucket;
   if (objects !== undefined)
@@ -97,16 +103,16 @@ export function adoptionSteps(bucket: CheckedInputs, field: SettingField): strin
   const name = nameInputOf(parent);
   const adopt = nameComputed === true ? "Add existingBucketId" : `Replace ${name} with existingBucketId`;
   const retain = deletionPolicy === "Delete" ? ', and set deletionPolicy to "Retain"' : "";
-  // One update suffices only to add or change a setting. An adopted resource would not remove one, nor drop a Deny
-  // statement.
+  // Adopting the bucket and applying the setting fit into one update only if the policy is already `Retain` and the
+  // setting is added or changed. A newly adopting resource removes no setting, and may not drop a Deny statement.
   if (retain === "" && field !== "policy" && declaredFields(settings).includes(field))
     return `${adopt}, and run pulumi up.`;
   return `Run pulumi up after each of these steps: (1) ${undoStep(field)}${retain}. (2) ${adopt}. (3) Change ${field} again.`;
 }
 
 /**
- * An update enables versioning before the driver rejects object lock, and suspending versioning is rejected too. So the
- * program must keep versioning on, and must not do that by declaring the irreversible lock again.
+ * The first step of the advice: how to take back the rejected change. An update that fails on object lock has already
+ * enabled versioning, and the driver would reject suspending it. So the user must then declare `versioning: true`.
  */
 function undoStep(field: SettingField): string {
   if (field === "versioning") return "Set versioning to true";

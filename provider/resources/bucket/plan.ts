@@ -70,7 +70,8 @@ export function check(
 
   const former = keepFormerNames(olds, history, unnamed);
   const inputs = withName(ctx, { olds, news, history }, unnamed, former);
-  // `inputs.name` is still the stored name. If `diff` plans a replacement, the second `check` will choose this one.
+  // `nextName` is the name that the bucket would get if it were replaced. `diff` needs it and cannot take it from
+  // `inputs.name`, which keeps the stored name unless the program sets another.
   const nextName =
     inputs.objects === undefined ? (news.name ?? former ?? computeBucketName(news)) : undefined;
   ctx.records.declareBucket(history, news, news.deletionPolicy ?? "Retain", nextName);
@@ -99,7 +100,7 @@ function withStoredValues(ctx: RunContext, olds: Partial<BucketInputs>, news: Bu
   keepClassCopy(olds, inputs, "bucketClassName", [
     "parameters",
     ...(hasOwnPolicy ? [] : (["deletionPolicy"] as const)),
-    // In the model of 2020-02, the class also says which existing bucket to use, and with which rights.
+    // With cosi-2020-02, a claim's class also supplies the existing bucket and the access mode, so those are kept too.
     ...(withAccount && objects !== undefined
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)
       : []),
@@ -108,8 +109,8 @@ function withStoredValues(ctx: RunContext, olds: Partial<BucketInputs>, news: Bu
 }
 
 /**
- * Chooses the bucket's name. The stored name wins over a generated one, so that a rename of the resource or a new release
- * replaces nothing.
+ * Chooses the bucket's name. The stored name wins over a generated one, so that a rename of the resource or a new
+ * release replaces nothing.
  *
  * @param former The name of the bucket that the resource had when it last had these inputs.
  */
@@ -133,7 +134,8 @@ function withName(
       news.name === undefined ? propertyName(inputs.driver, "existingBucketId") : nameInputOf(news.parent);
     warnOfPlainId(ctx, contractTerms(inputs.driver).object, news.logicalName, property);
   }
-  // A replacement under the same name may get the same bucket back, so it must keep the owner that the store has recorded.
+  // If a replacement requests the same name, the driver may return the same bucket, but only to the owner that the
+  // store has recorded. So the new resource keeps the owner ID of the old one.
   if (isNew(history) && history.checked?.name === name)
     inputs.driver = keepOwner(inputs.driver, history.checked);
   return inputs;
@@ -150,11 +152,12 @@ function declareOwnership(
   inputs: NamedInputs,
 ): void {
   const { driver, name, existingBucketId } = inputs;
-  // `diff` has recorded the old entry's bucket and account as kept. An option can still replace the resource, and then
-  // those records must not stop the old entry's delete.
+  // This is the second `check` of a replacement. If a resource option forces it, `diff` has already recorded the old
+  // bucket and account as still in use. Those records are dropped, or they would prevent the old bucket's delete.
   if (isNew(history) && history.entry !== undefined)
     for (const index of [ctx.buckets, ctx.accounts]) index.release(history.entry.id);
-  // Removing `existingBucketId` replaces the resource. `name` is still the adopted ID, which it will not request.
+  // When the program removes `existingBucketId`, `name` is still the adopted bucket's ID in this `check`. The
+  // replacement will get a generated name, so that ID must not be reported as a duplicate name.
   const getsNewName = olds.existingBucketId !== undefined && (existingBucketId ?? news.name) === undefined;
   const problem =
     isOwned(inputs) && !getsNewName
@@ -165,7 +168,8 @@ function declareOwnership(
       existingBucketId === undefined ? nameInputOf(news.parent) : propertyName(driver, "existingBucketId");
     failures.add(input, problem, "DuplicateName");
   }
-  // After a rename with an alias, the inputs keep the old logical name. Later calls can use either ID.
+  // After a rename with an alias, the checked inputs keep the old logical name, so the resource has one ID in the
+  // program and another in the state. Both are recorded, because later calls can use either.
   const [declaredId, storedId] = [history.id, identifyBucket(inputs).id];
   if (existingBucketId === undefined) ctx.buckets.declare(ownedBucket(inputs, null), declaredId, storedId);
   else declareAdopted(ctx, existingBucketId, driver, olds);
@@ -189,7 +193,10 @@ function keepFormerNames(
   return formerName(replaced ?? olds, inputs);
 }
 
-/** The name that the program requests. A bucket that is named after its claim keeps its name when the claim is recreated. */
+/**
+ * The name that the program requests. A bucket that is named after its claim keeps its name when the claim is
+ * recreated.
+ */
 function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInputs): string | undefined {
   if (!isRecord(objects) || olds.objects === undefined) return name;
   if (objects.bucket.name !== olds.objects.bucket.name) return name;
@@ -197,8 +204,9 @@ function requestedName(olds: Partial<BucketInputs>, { name, objects }: BucketInp
 }
 
 /**
- * In a preview, a claim's `existingBucketId` can be unknown although its name is known, so the claim is not being
- * replaced. The stored value is kept then, or the preview would show a change that the update does not make.
+ * Keeps the stored `existingBucketId` of a claim's bucket if a preview has that input as unknown but knows the bucket's
+ * name. A known name means that the claim is not being replaced, so the unknown value would show a change that the
+ * update does not make.
  */
 function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   const isKnown = inputs.objects === undefined || !isUnknown(inputs.existingBucketId);
@@ -207,7 +215,10 @@ function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
   else inputs.existingBucketId = olds.existingBucketId;
 }
 
-/** Sets `nameComputed`. It changes only with the name, so writing a generated name into the program causes no diff. */
+/**
+ * Sets `nameComputed`, which says whether the name was generated. The flag changes only when the name does, so copying
+ * a generated name into the program causes no diff.
+ */
 function keepOriginOfName(
   olds: Partial<BucketInputs>,
   inputs: BucketInputs,
@@ -218,7 +229,10 @@ function keepOriginOfName(
   else if (olds.nameComputed !== undefined) inputs.nameComputed = olds.nameComputed;
 }
 
-/** Records that the program uses an adopted bucket, so that the delete of the resource that created it keeps the data. */
+/**
+ * Records that the program adopts this bucket. If this run deletes the resource that created the bucket, the data is
+ * then retained.
+ */
 function declareAdopted(
   ctx: RunContext,
   id: string,
@@ -240,8 +254,8 @@ function declareAdopted(
 }
 
 /**
- * The sentence that a preview shows about a later delete. It is a stored input, so rewording it would update every
- * bucket.
+ * The `onDelete` input: a sentence that tells the reader of a preview what deleting the resource would do. It is stored
+ * in the state, so rewording the sentence would cause an update of every existing bucket.
  */
 function onDelete(inputs: BucketInputs): string {
   const { existingBucketId, name, driver } = inputs;
@@ -260,8 +274,9 @@ function onDelete(inputs: BucketInputs): string {
 /** The changed inputs that require a replacement. An unknown value may turn out equal, so it replaces nothing. */
 function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   const replaces = replacingNames(olds, news);
-  // With `parametersChange`, `diff` resends or rejects changed parameters instead. That needs a confirmed create:
-  // otherwise the bucket could have either set of parameters.
+  // Changed parameters replace the bucket, unless `parametersChange` says to resend or reject them. After an
+  // unconfirmed create they always replace it, because a resend could not tell whether the bucket has the old or the
+  // new parameters.
   const parametersReplace = news.parametersChange === undefined || olds.bucketId === null;
   if (parametersReplace && fixedParametersChanged(olds, news)) replaces.push("parameters");
   if (!isUnknown(news.protocol) && !sameValue(olds.protocol, news.protocol)) replaces.push("protocol");
@@ -281,11 +296,13 @@ function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
 /** The changed inputs that name another bucket. */
 function replacingNames(olds: BucketOutputs, news: BucketInputs): string[] {
   const replaces = new Set<string>();
-  // Before the engine replaces a claim, it diffs the claim's bucket with those inputs unknown. The bucket must report a
-  // replacement, or the claim would be deleted first and hang on its finalizer.
+  // Before the engine replaces a claim, it diffs the claim's bucket with `name` or `objects` unknown. The bucket must
+  // then report a replacement too. Otherwise the claim would be deleted while the bucket still holds a finalizer on it,
+  // and hang.
   const isClaimReplaced = news.objects !== undefined && (isUnknown(news.name) || isUnknown(news.objects));
   if (isClaimReplaced || (!isUnknown(news.name) && news.name !== olds.name)) {
-    // Another class recreates the claim, which gives the bucket another name. The class is the cause that the user knows.
+    // Changing the class recreates the claim, which gives the bucket another name. The user has changed only the class,
+    // so `bucketClassName` is listed as the first cause.
     if (news.objects !== undefined && classChanged(olds, news)) replaces.add("bucketClassName");
     replaces.add(news.existingBucketId === undefined ? "name" : "existingBucketId");
   }
@@ -306,7 +323,8 @@ export function diff(
   { reason, history }: DiffStep,
 ): pulumi.dynamic.DiffResult {
   const replaces = replacingInputs(olds, news);
-  // Otherwise the engine asks for a refresh or about a dependency, and has not checked the program's inputs.
+  // `isChecked` is false in a refresh, and when the engine asks whether to delete the bucket along with a dependency
+  // that it replaces. In both cases, `check` has not seen `news`.
   const isChecked = reason === "program";
   if (replaces.length > 0) {
     planReplacement(ctx, olds, news, { replaces, isChecked });
@@ -316,12 +334,14 @@ export function diff(
   if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
   rejectImpossibleUpdate(olds, news);
   if (isChecked) recordKept(ctx, olds, news);
-  // An unknown `onDelete` announces that the option `replaceWith` will delete the bucket. See `replaceWithInput`.
+  // `onDelete` is unknown here if a resource named in the bucket's `replaceWith` option is being replaced. The engine
+  // will then delete the bucket, so that is validated as a replacement. See `replaceWithInput`.
   else if (isUnknown(news.onDelete))
     planReplacement(ctx, olds, news, { replaces: ["replaceWith"], isChecked });
   const changes = needsUpdate(olds) || !sameInputs(olds, news, inputKeys);
-  // If the engine replaces the bucket after all, either it resumes a replacement whose create failed, or
-  // `replaceOnChanges` has turned this change into one. `validateReplacement` must reject the second if it deletes data.
+  // No replacement is planned, but the engine can still start one. It may resume a replacement whose create failed,
+  // which must be allowed. Or `replaceOnChanges` may turn a changed input into a replacement, which could delete data.
+  // `mayResume` is false if the latter is possible, and `validateReplacement` then applies `protectData`.
   const mayResume = !changes || !deletesData(storedFacts(olds));
   if (isChecked) ctx.records.plan(ctx.records.of(history), { mayResume });
   return { changes, replaces: [] };
@@ -334,7 +354,10 @@ function rejectImpossibleUpdate(olds: BucketOutputs, news: BucketInputs): void {
     throw new CosiError("ImmutableParameters", parametersMessage(olds));
 }
 
-/** Records that the bucket, its objects and its account stay in use. An unchanged resource gets no later call. */
+/**
+ * Records that the bucket, its Kubernetes objects and its account stay in use, so that no other resource's delete
+ * removes them. `diff` must do this, because it is the last call that an unchanged resource receives.
+ */
 function recordKept(ctx: RunContext, olds: BucketOutputs, news: BucketInputs): void {
   const entry = identifyBucket(olds).id;
   ctx.buckets.keep(ownedBucket(olds, olds.bucketId), entry);

@@ -26,8 +26,8 @@ import type { BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./bucket-guard";
 
 /**
- * The provider of `cosi.Bucket`. `store` runs each operation in a scope that makes every driver call check the store
- * and the owner.
+ * The provider of `cosi.Bucket`. Create, update, read and delete run inside `bucketGuard`, so that the driver can
+ * reject a call that would reach another store or another stack's bucket.
  */
 export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);

@@ -71,7 +71,11 @@ export async function waitUntilReady(
   }
 }
 
-/** Asks the driver once. @param limitSeconds What is left of the readiness timeout. */
+/**
+ * Asks the driver once whether the resource is ready.
+ *
+ * @param limitSeconds The remaining time of the readiness timeout.
+ */
 async function poll(
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -1,4 +1,5 @@
-// DATA-016: the bundled drivers keep the deletion policy with the data, where an older state cannot undo it.
+// The bundled drivers also record the deletion policy in the store. A destroy from an older state that still says
+// `Delete` then cannot delete a bucket that has since been set to `Retain` (DATA-016).
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
 import type { Presence, RecordedPolicy } from "../../contracts/metadata";
@@ -12,7 +13,10 @@ import { storeOf } from "../store/operation-guard";
 import { isOwned, type BucketOutputs } from "./state";
 import { targetOf } from "./target";
 
-/** A bucket is retained, with a warning, even if the store does not respond. So that call does not wait long. */
+/**
+ * The time limit for recording any policy but `Delete`. It is short, because a failure only causes a warning: the
+ * bucket is retained either way.
+ */
 const retainLimitSeconds = 10;
 
 /**

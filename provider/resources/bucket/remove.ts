@@ -1,5 +1,6 @@
-// The delete of a bucket or database. `decideDeletion` is asked three times, each time with more facts: the state and the
-// program, then the Kubernetes objects, then the store. A later request is made only if the data may still be deleted.
+// The delete of a bucket or database. `decideDeletion` is called up to three times, each time with more facts: first
+// the state and the program, then the policies of the Kubernetes objects, then the store that the driver reaches. That
+// store is compared with the state only if all policies say `Delete`.
 import { status } from "@grpc/grpc-js";
 import type { Presence } from "../../contracts/metadata";
 import { contractTerms, propertyName } from "../../contracts/registry";
@@ -40,7 +41,10 @@ import type { Secrets } from "./target";
 
 type Step = DeleteStep<BucketInputs, BucketOutputs>;
 
-/** The Kubernetes objects of a bucket, and what their model has planned for this delete. Absent without objects. */
+/**
+ * The steps that update a bucket's Kubernetes objects, and the API model's plan for this delete. Both are `undefined`
+ * for a bucket without Kubernetes objects.
+ */
 interface Objects {
   readonly lifecycle: BucketLifecycle | undefined;
   readonly plan: DeletePlan | undefined;
@@ -68,7 +72,8 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
 
   const lifecycle = lifecycleOf(ctx, outputs);
   const mayExist = outputs.nothingMade !== true;
-  // OS1-072: this runs under `Retain` too. The objects are deleted either way, and another stack's access may need them.
+  // `beforeDelete` runs under `Retain` too, because the Kubernetes objects are deleted under either policy, and an
+  // access of another stack may still need them (OS1-072).
   const plan = await lifecycle?.beforeDelete({
     name,
     bucketId,
@@ -77,7 +82,8 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
     facts,
   });
   const live = outputs.objectsUnreachable === true ? (["unknown"] as const) : plan?.live;
-  // A removal that Pulumi's calls cannot tell from a forced replacement gets the stricter rule.
+  // `unknown` is either a removal or a forced replacement. It is treated as a replacement that deletes first, which is
+  // the safer choice: such a delete is rejected if the store has moved.
   const deletesFirst = step.removal === "deleteFirst" || step.removal === "unknown";
   let decision: DeletionDecision;
   try {
@@ -89,7 +95,8 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
     await lifecycle?.deleteFailed({ outcomeUnknown, reason: ctx.log.secrets.apply(errorText(error)) });
     throw error;
   }
-  // A bucket of this name in a store without the record is not ours, so nothing is written to it or said about it.
+  // A retained bucket is marked as released in the store. The exception is `noRecord`: the driver reaches a store
+  // without this stack's ownership record, where a bucket of the same name is not ours and must not be changed.
   const isReleased = decision.action === "retain" && decision.reason !== "noRecord";
   const presence = isReleased ? await recordRelease(ctx, outputs) : undefined;
   await lifecycle?.deleted(plan);
@@ -108,8 +115,9 @@ async function decideByProgram(
   step: Step,
   { inUse }: { inUse: boolean },
 ): Promise<DeletionDecision> {
-  // `check` has let this bucket pass as one whose failed replacement may be resumed. But `replaceOnChanges` also replaces
-  // an unchanged resource whose last update failed, and `protectData` must stop that here.
+  // With `mayResume`, `check` has skipped `protectData`, assuming that the engine only resumes a failed replacement.
+  // But `replaceOnChanges` also replaces an unchanged resource whose last update failed, so `protectData` is applied
+  // here.
   const isReplaced = step.isForced && ctx.records.of(step.history).mayResume === true;
   const decision = decideDeletion(
     gatherFacts(ctx, { stored: outputs, bucket: outputs }, { inUse, isReplaced }),
@@ -126,7 +134,8 @@ async function decideByProgram(
 }
 
 /**
- * Makes the driver calls that the decision requires. If every policy deletes the data, the store is asked first.
+ * Deletes or retains the bucket. If every policy says `Delete`, it first checks that the driver still reaches the store
+ * that the state records.
  *
  * @returns The final decision.
  * @throws CosiError `DataProtected` if a replacement would delete the data at another address than the state records.
@@ -139,13 +148,15 @@ async function deleteOrRetain(
 ): Promise<DeletionDecision> {
   const byPolicy = decideDeletion(facts);
   if (outputs.nothingMade === true) return byPolicy;
-  // A model can postpone or skip the backend's delete, for example while another stack still has an access.
+  // With `backend: false`, the claim's API model postpones or skips the driver's delete call, for example while another
+  // stack still has an access to the bucket.
   if (byPolicy.action !== "delete" || objects.plan?.backend === false) {
     if (byPolicy.reason !== "inUse" || hasAccount(outputs)) await retain(ctx, outputs, objects);
     return byPolicy;
   }
   const secrets = await objects.lifecycle?.driverSecrets("delete");
-  // A class of cosi-2020-07 can send its own store keys with the delete. The driver may then have none for this question.
+  // With cosi-2020-07, a class can supply the store's credentials, which are sent with the delete call. The driver may
+  // then have no credentials of its own to identify the store with, so `matchRespondingStore` is skipped.
   const store = Object.keys(secrets ?? {}).length > 0 ? undefined : await matchRespondingStore(ctx, outputs);
   const decision = decideDeletion({ ...facts, store });
   if (decision.action === "reject") throw storeMovingError(outputs);
@@ -171,7 +182,8 @@ async function deleteInBackend(
       : { bucketId, issued: issued ?? undefined };
   if (bucket === null) return false;
   const retrying = lifecycle?.retrying;
-  // Ask again just before the call: the ID may only now be known, and another resource may have adopted it meanwhile.
+  // Check again that no other resource uses the bucket. After an unconfirmed create, the bucket's ID is only now known,
+  // and another resource may have adopted the bucket since the first check.
   if (await isInUse(ctx, outputs, bucket.bucketId)) {
     if (bucket.issued !== undefined)
       await revokeBucketAccount(ctx, outputs, bucket.bucketId, bucket.issued, { retrying });
@@ -187,7 +199,8 @@ async function retain(ctx: RunContext, outputs: BucketOutputs, { lifecycle, plan
   const { name, driver, existingBucketId, issued = null } = outputs;
   const bucketId = outputs.bucketId ?? (hasAccount(outputs) ? existingBucketId : undefined);
   if (bucketId === undefined) {
-    // K02-097: only a repeated create call would return the ID and the account, and that call could create the bucket.
+    // The create was never confirmed, so the bucket's ID and account are unknown. Repeating the create call would
+    // return them, but could also create the bucket. So the user only gets a warning (K02-097).
     const advice = hasAccount(outputs)
       ? "It is retained, so no cleanup was attempted. Check the backend for the bucket and for active access keys."
       : "Its policy is Retain, so no cleanup was attempted. Check the backend for it.";
@@ -200,8 +213,8 @@ async function retain(ctx: RunContext, outputs: BucketOutputs, { lifecycle, plan
 }
 
 /**
- * Writes `Released` to the store's record, so that an older state cannot delete the retained bucket. If another resource
- * owns the bucket now, the record gets the policy of that resource instead.
+ * Writes `Released` to the store's record, so that an older state cannot delete the retained bucket. If another
+ * resource owns the bucket now, the record gets the policy of that resource instead.
  *
  * @returns Whether the store has the bucket, if the call has shown that.
  */
@@ -213,8 +226,9 @@ async function recordRelease(ctx: RunContext, outputs: BucketOutputs): Promise<P
 }
 
 /**
- * Adds the way to keep the data to the error of a delete that the driver has refused. The driver only knows how to
- * finish the delete, but a replacement can be unintended: a revert, for example, triggers `replaceWith` again.
+ * Adds advice on keeping the data when the driver rejects the delete of a replacement, for example because the bucket
+ * is not empty. The driver's error only says how to finish the delete, but the user may not have intended the
+ * replacement: reverting a change, for example, triggers `replaceWith` again.
  */
 export function withAdviceToKeep(error: unknown, { removal }: Pick<DeleteStep, "removal">): unknown {
   if (removal !== "deleteFirst" || !hasCode(error, status.FAILED_PRECONDITION)) return error;
@@ -232,7 +246,8 @@ function reportRetained(
   presence: Presence | undefined,
 ): void {
   const { name, driver, bucketId, bucketMissing } = outputs;
-  // A bucket that the store has lost has no data to return to. If the store was not asked, the last refresh decides.
+  // The "Retained" message is left out if the store no longer has the bucket. If this delete has not found out whether
+  // the bucket exists, the result of the last refresh is used.
   const isLost =
     presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing";
   if (reason === "copy") warnOfBothCopies(ctx, outputs);

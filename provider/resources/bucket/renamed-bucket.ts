@@ -5,12 +5,14 @@ import type { StoredPosition } from "../../run/stack-state";
 import { belowStack, childUrn } from "../../util/type-token";
 
 /**
- * Tells an access why this run has sent a create for its bucket. False: the bucket was created again, so the access needs a
- * new key. True: the bucket's resource was renamed without an alias and got its existing bucket back, so the key still
- * works. Rotating it then would be unsafe, because a retry sends no such create and would abandon that rotation
- * (DATA-016).
+ * Tells an access why this run has sent a create call for the access's bucket (DATA-016).
  *
- * If the state cannot be read, it warns and returns true: an unknown answer is no reason to revoke a key.
+ * - False: the bucket was created again, so the access needs a new key.
+ * - True: the bucket's resource was renamed without an alias, and the driver returned the existing bucket. The key
+ *   still works and must not be rotated: if the update failed, its retry would send no create call and leave the
+ *   rotation unfinished.
+ *
+ * If the state cannot be read, it warns and returns true, so that no key is revoked on a guess.
  */
 export async function isBucketRenamed(
   ctx: RunContext,

@@ -26,9 +26,12 @@ import {
 import { declaresOtherAddress } from "./store-name";
 
 interface Replacement {
-  /** The inputs or the option that cause it. */
+  /** The changed inputs, or the resource option, that cause the replacement. */
   readonly replaces: readonly string[];
-  /** False if the engine will delete the bucket along with a dependency, before it checks the new inputs. */
+  /**
+   * True if `check` has seen the new inputs. False in a refresh, and when the engine deletes the bucket first because a
+   * dependency is replaced.
+   */
   readonly isChecked: boolean;
 }
 
@@ -47,7 +50,8 @@ export function planReplacement(
     throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, { isSameName }));
   // Even a bucket whose create was never confirmed may exist, and hold data by now.
   const mayExist = olds.nothingMade !== true;
-  // The new resource can adopt the old bucket, and so prevent its delete, only if it is checked before that delete.
+  // If the new resource adopts the old bucket, the data is retained. That works only if `check` sees the new inputs
+  // before the old resource is deleted.
   const adoptsItself = isChecked && news.existingBucketId === olds.bucketId;
   const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
   const isDeletedFirst = isSameName || !isChecked || olds.objects !== undefined;
@@ -63,8 +67,9 @@ export function planReplacement(
 }
 
 /**
- * Normally `protectData: false` must be applied in an earlier update. But once a claim has been deleted in the cluster,
- * every update replaces its bucket, so the program may set the input in the same update.
+ * True if the bucket is replaced only because its claim was deleted in the cluster, and the program sets `protectData`
+ * to false. Normally that value must be applied in an earlier update. Here no earlier update is possible, because every
+ * update would replace the bucket.
  */
 function acceptsLossOfClaim(
   ctx: RunContext,
@@ -90,7 +95,10 @@ function requestsSameName(
   );
 }
 
-/** Warns that workloads will leave the retained bucket, unless the replacement may lead back to it. */
+/**
+ * Warns that the replacement moves workloads from the retained bucket to a new, empty one. There is no warning if the
+ * new resource may get the same bucket back.
+ */
 function warnOfRetainedBucket(
   ctx: RunContext,
   olds: StoredBucket,
@@ -104,8 +112,9 @@ function warnOfRetainedBucket(
 }
 
 /**
- * Predicts from the program's text that the delete of a replacement will be rejected, because the store moves in the same
- * update. Stopping in the preview keeps the bucket's keys, which Pulumi would revoke before that delete.
+ * True if the replacement's delete would be rejected, because the program also changes the store's address. Pulumi
+ * revokes the keys of the bucket's accesses before that delete, so rejecting the replacement in the preview saves those
+ * keys.
  */
 function isRejectedAsMoving(ctx: RunContext, olds: StoredBucket): boolean {
   if (olds.bucketId === null || !declaresOtherAddress(olds.driver, ctx.drivers.current(olds.driver)))
@@ -119,8 +128,8 @@ function isRejectedAsMoving(ctx: RunContext, olds: StoredBucket): boolean {
 }
 
 /**
- * Chooses the order of a replacement. Creating the new bucket first keeps workloads running, so the old bucket is deleted
- * first only if that is necessary. Call it after the bucket's `check`.
+ * Chooses the order of a replacement. Creating the new bucket first keeps workloads running, so the old bucket is
+ * deleted first only if that is necessary. Call it after the bucket's `check`.
  */
 export function deletesFirst(
   ctx: RunContext,
@@ -134,14 +143,17 @@ export function deletesFirst(
   const isSameName = (existingBucketId ?? ctx.records.ofBucket(olds).nextName) === olds.name;
   const isDeleted = deletesData(gatherFacts(ctx, { stored: olds, bucket: olds }));
   if (isSameName && existingBucketId === undefined) {
-    // One Driver cannot have two buckets of one name. Another Driver can, but it may serve the same store and return the
-    // old bucket. The later delete would then remove the new resource's data, unless it can compare the two stores.
+    // The new bucket has the old bucket's name. At the same Driver, the old bucket must be deleted first. Another
+    // Driver may serve the same store and return the old bucket, and deleting the old resource afterwards would remove
+    // the new resource's data. So the old bucket is deleted first there too, unless its delete can compare the two
+    // stores.
     if (!replaces.includes("driver") || (isDeleted && !canCompareStores(olds, news))) return true;
   }
   // With cosi-2020-02, the old and the new resource must not both have an account for the same bucket.
   if (hasAccount(olds)) return isSameName || existingBucketId === olds.bucketId;
-  // The state says `Delete`, and the program now says `Retain`. If the update failed after the create, the old entry would
-  // stay in the state with `Delete`, and a later `destroy` would delete the data. So that entry is removed first.
+  // `isReleased`: the state says `Delete`, but the program now says `Retain`. If the update failed after the create,
+  // the old state entry would remain with `Delete`, and a later `destroy` would delete the data. So the old entry is
+  // removed first, which retains its bucket.
   const isReleased = deletesData(storedFacts(olds)) && !isDeleted;
   ctx.records.planSuccessor(olds, isReleased);
   return isReleased;
@@ -155,10 +167,11 @@ function canCompareStores(olds: BucketOutputs, { driver }: BucketInputs): boolea
 }
 
 /**
- * Validates a bucket that is checked without its state, which the engine does for every replacement.
+ * Applies `protectData` to the replacements that `diff` could not validate. Call it in each `check` that receives no
+ * stored inputs: that of a create, or the second one of a replacement.
  *
- * A replacement by `replacementTrigger` or a similar option bypasses `diff`, but was checked with the state before.
- * `--replace` and `pulumi state taint` were not, and cannot be distinguished from a create.
+ * A replacement by `replacementTrigger` or a similar option is recognized by its first `check`, which had the stored
+ * inputs. `--replace` and `pulumi state taint` have no such `check`, so they look like a create and are not rejected.
  */
 export function validateReplacement(
   ctx: RunContext,
@@ -168,9 +181,9 @@ export function validateReplacement(
   inputs: BucketInputs,
 ): void {
   const record = ctx.records.of(history);
-  // The engine may plan to delete this bucket along with a dependency, under its old policy, before it sends a new `Retain`.
-  // After a rename, that plan is recorded under the former name, so every plan is a candidate. The update is rejected only
-  // if they all lose data, because one that does not may be this bucket's.
+  // When a dependency is replaced, the engine deletes this bucket first, under its stored policy. A new `Retain` in the
+  // program would come too late, so the update is rejected. After a rename, the planned delete is recorded under the
+  // former name, so any planned delete may be this bucket's. The update is then rejected only if all of them lose data.
   const candidates = record.deletedFirst === undefined && news.onDelete === "" ? ctx.records.all() : [record];
   const deleted = candidates.flatMap(({ deletedFirst }) => deletedFirst ?? []);
   ctx.records.plan(record, { deletedFirst: undefined });
@@ -193,7 +206,7 @@ export function validateReplacement(
   }
 }
 
-/** True if a change to a claim replaces its bucket although `bucketName` stays the same. */
+/** True if a change to a claim replaces its bucket, and the new claim requests the same `bucketName` as the old one. */
 function claimRequestsName(
   ctx: RunContext,
   { objects, parent = "" }: StoredBucket,

@@ -1,4 +1,5 @@
-// Asks which store a delete would reach, and explains a delete that the answer has prevented (DATA-011).
+// Before a delete, checks whether the driver still reaches the store that the state records. Also has the errors and
+// warnings for a delete that finds another store (DATA-011).
 import type { StoreMatch } from "../../deletion/decision";
 import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
 import { hasAccount } from "../../lifecycle/bucket-account";
@@ -10,8 +11,9 @@ import type { BucketOutputs } from "./state";
 import { dataNoun, describeBothStores } from "./store-name";
 
 /**
- * Asks the driver which store it reaches now. The program's text cannot show that, because the address can come from the
- * shell. Call it in the scope of the bucket's delete.
+ * Asks the driver which store it reaches now, and compares that store with the one in the state. Comparing the Driver's
+ * inputs is not enough, because the address can come from an environment variable. Call it in the guard's scope of a
+ * delete.
  *
  * @returns `undefined` if the driver reports no store, or if the user has confirmed that the store is gone.
  * @throws CosiError if the store does not respond, or `WrongStore`.
@@ -23,8 +25,9 @@ export async function matchRespondingStore(
   const scope = storeScope.getStore();
   if (scope?.expected === undefined || scope.isGone === true) return undefined;
   if (scope.reported === undefined) await askStore(ctx, bucket, scope);
-  // A record can outlive its data, as the role of a dropped database does. No update can move such a resource, so its
-  // replacement must not wait for a move.
+  // At another address, also ask whether the data exists there. An ownership record can outlive its data, as the role
+  // of a dropped database does. The match is then `leftoverRecord`, which lets a replacement proceed. Otherwise the
+  // user would be told to finish the move first, which no update can do without the data.
   const match = matchStore(scope);
   if (match === "otherAddress" || match === "copy") await askStore(ctx, bucket, scope, "bucket");
   return matchStore(scope);
@@ -42,7 +45,10 @@ export function storeMovingError({ name, driver, __store: recorded = "" }: Bucke
   );
 }
 
-/** Names both buckets after a removal that found a copy in another store, because no later run knows of either. */
+/**
+ * Warns that a delete has reached a copy in another store, and has retained both the copy and the original. It names
+ * both stores, because the resource leaves the state and no later run can report them.
+ */
 export function warnOfBothCopies(ctx: RunContext, bucket: BucketOutputs): void {
   const { former, responding } = describeBothStores(bucket, ctx.drivers.current(bucket.driver));
   const text =
@@ -53,7 +59,10 @@ export function warnOfBothCopies(ctx: RunContext, bucket: BucketOutputs): void {
   ctx.log.warn(dataNoun(bucket.driver), bucket.bucketId ?? bucket.name, withCode("WrongStore", text));
 }
 
-/** Call after a delete at another address. A clone has the ID of its original, so the original may still exist. */
+/**
+ * Warns after a delete at another address than the state records. A cloned store reports the same ID as its original,
+ * so the delete may have removed only the clone's bucket.
+ */
 export function warnOfPossibleOriginal(ctx: RunContext, bucket: BucketOutputs): void {
   const { former } = describeBothStores(bucket, ctx.drivers.current(bucket.driver));
   const text =

@@ -1,6 +1,6 @@
-// A resource is renamed with an alias, removed with `Retain`, and then declared again. Its bucket's name was generated from
-// the first logical name, which no state has any more, so the resource would get a new, empty bucket. This file generates
-// the name for each alias, and asks the store whether that bucket exists (DATA-016).
+// Handles a resource that was renamed with an alias, removed with `Retain`, and is now declared again. The retained
+// bucket's name was generated from the original logical name, so the resource would get a new, empty bucket instead.
+// This file generates the bucket name for each alias, and asks the store whether that bucket exists (DATA-016).
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import type { StoreScope } from "../../driver/call/store-scope";
@@ -33,13 +33,15 @@ export async function requireRestorable(
   const formers = mayHaveLostName(ctx, inputs, history) ? formerInputsOf(ctx, inputs) : [];
   if (formers.length === 0) return requireRestorableSecret(ctx, history);
 
-  // Only a bucket that has left the state counts. One that is still there is being replaced, or its rename reverted.
+  // `isLeft` finds a retained bucket: the store has it, but the state does not. A bucket that is still in the state is
+  // being replaced, or its rename is being reverted. The result is `undefined` if the state or the store cannot tell.
   const state = await ctx.state.read();
   const isLeft = async (id: string) => state && !state.hasId(id) && (await storeHas(ctx, inputs, id));
   const hasOwnName = await isLeft(name);
   if (nameComputed !== true)
     return requireRestorableSecret(ctx, history, { hasExisted: hasOwnName === true });
-  // A resource that returns to the bucket of its own name does not start empty, whatever its aliases have left behind.
+  // If a bucket with the resource's current generated name exists, the resource gets that bucket back and does not
+  // start empty. The buckets of its aliases are then ignored.
   const returnsToOwn = hasOwnName === true || state?.hasId(name) === true;
   for (const former of returnsToOwn ? [] : formers) {
     const id = computeBucketName(former);
@@ -62,8 +64,8 @@ export async function requireRestorable(
 }
 
 /**
- * True for a resource without a state entry whose bucket or Secret is named after it. A new Driver has no earlier
- * buckets.
+ * True if a rename could have changed the name of this resource's bucket or Secret: the resource has no state entry,
+ * and one of those names is derived from its logical name. False for a new Driver, which has no earlier buckets.
  */
 function mayHaveLostName(ctx: RunContext, inputs: BucketInputs, history: BucketHistory): boolean {
   const isFirst = history.stored === undefined && (inputs.objects ?? inputs.existingBucketId) === undefined;
@@ -85,7 +87,8 @@ function formerInputsOf(ctx: RunContext, inputs: BucketInputs): BucketInputs[] {
   const stack = parent?.slice(0, -belowStack(parent).length) ?? "";
   const parentsOf = (alias: string): (string | undefined)[] => {
     if (isChild) return [stack + alias];
-    // An alias contains the type of its parent but not the name, so each parent that the resource may have had is tried.
+    // An alias contains the type of its parent but not the name, so each parent that the resource may have had is
+    // tried.
     const candidates = [undefined, parent, ...parentAliases.map((each) => stack + each)];
     return candidates.filter((each) => childUrn(each ?? "", type, splitUrn(alias)[1]) === alias);
   };

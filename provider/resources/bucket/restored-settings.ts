@@ -1,6 +1,7 @@
-// A failed update can add a second resource for a bucket, which overwrites the settings of the first resource. The revert
-// only deletes the second one: the first is unchanged in the state, so Pulumi would never write its settings again. The
-// delete therefore writes them (DATA-016).
+// A failed update can add a second resource for a bucket, which overwrites the settings of the first resource.
+// Reverting the program only deletes the second resource. The first is unchanged in the state, so Pulumi would never
+// write its settings again. The delete of the second resource therefore writes the first resource's settings
+// (DATA-016).
 import { toWire } from "../../contracts/extension/convert";
 import { declaredFields } from "../../contracts/extension/declared";
 import { sameSetting } from "../../contracts/extension/fields";
@@ -10,7 +11,10 @@ import { errorText } from "../../util/error-text";
 import { identifyBucket } from "../../run/resource-id";
 import { isOwned, type BucketOutputs } from "./state";
 
-/** Records how to write the settings of an unchanged bucket again. */
+/**
+ * Registers a callback that writes the settings of an unchanged resource again. `restoreKeptSettings` calls it if this
+ * run deletes another resource of the same bucket.
+ */
 export function keepSettings(
   ctx: RunContext,
   olds: BucketOutputs,
@@ -23,12 +27,16 @@ export function keepSettings(
   ctx.settingWriters.keep(bucketId, { resource: identifyBucket(olds).id, settings, restore });
 }
 
-/** Call before a delete. Writes the settings of the bucket's other resources that the deleted one may have overwritten. */
+/**
+ * Call before a delete. If the resource being deleted may have overwritten settings that another resource declares for
+ * the same bucket, this writes the other resource's settings again.
+ */
 export async function restoreKeptSettings(ctx: RunContext, removed: BucketOutputs): Promise<void> {
   const bucketId = removed.bucketId ?? removed.name;
   for (const { settings, restore } of ctx.settingWriters.keptFor(bucketId)) {
     if (!mayHaveChanged(removed, settings)) continue;
-    // A `FailedResourceError` would carry the other resource's outputs, which must not become this resource's state.
+    // A failure is rethrown as a plain `Error`. A `FailedResourceError` would carry the other resource's outputs, which
+    // must not become the state of the resource being deleted.
     await restore().catch((error: unknown) => Promise.reject(new Error(errorText(error), { cause: error })));
     ctx.log.info(`Applied the settings that another resource declares for bucket ${bucketId}.`);
   }

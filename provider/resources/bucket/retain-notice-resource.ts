@@ -10,8 +10,9 @@ interface DeclaredPolicy {
 /**
  * Passes the program's `Retain` to the provider in `pulumi destroy --run-program`.
  *
- * That command never calls `check`, and returns the stored outputs to the program. It does perform reads, so a bucket
- * whose outputs still say `Delete` reads a notice. An ordinary update stores the new policy and reads nothing.
+ * That command never calls `check`, so the provider would see only the stored `Delete`. It does perform resource reads.
+ * So if the bucket's output says `Delete` and the program says `Retain`, this function reads a `RetainNotice` resource,
+ * whose provider records the `Retain`. After an ordinary update the output has the new policy, and no notice is read.
  */
 export function announceRetain(
   name: string,

@@ -2,7 +2,9 @@ import { hosted } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
-/** The provider behind `announceRetain`. Pulumi only ever reads a notice, whose ID is the name of the bucket to retain. */
+/**
+ * The provider behind `announceRetain`. Pulumi only ever reads a notice, whose ID is the name of the bucket to retain.
+ */
 export function createProvider(ctx: RunContext) {
   return hosted<object, object>(ctx, {
     read(id, props = {}) {

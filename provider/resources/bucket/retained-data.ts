@@ -1,4 +1,6 @@
-// After `destroy`, the next `up` generates new names. The new, empty bucket looks as if the retained data were lost.
+// After `destroy`, the next `up` generates new bucket names, so a resource gets a new, empty bucket instead of its
+// retained one. Users would think that the data is lost, so this file finds the retained bucket and names it in a
+// warning.
 import { extensionClient } from "../../contracts/extension/client";
 import { hashLength } from "../../contracts/fields/naming";
 import { formatOrigin, isSameStack, parseOrigin, type Origin } from "../../contracts/origin";
@@ -13,7 +15,7 @@ import { checked, type BucketInputs, type BucketOutputs, type CheckedInputs } fr
 import { dataNoun } from "./store-name";
 import { targetOf } from "./target";
 
-/** The warning is optional, so the update does not wait long for it. */
+/** The time limit for the search for retained buckets. It is short, because the search only produces a warning. */
 const limitSeconds = 10;
 
 /**
@@ -32,9 +34,10 @@ export async function warnOfRetainedData(
   const isGenerated = bucket.existingBucketId === undefined && hasUniqueName(bucket);
   const isFirstUpdate = ctx.drivers.of(bucket.driver.seed).isNew === true;
   if (!isGenerated || !isFirstUpdate || created?.__store === undefined || !isRecord(declared)) return;
-  // The record has the origin in this shortened form.
+  // The store's ownership records hold a shortened origin. Formatting and parsing shortens this resource's origin in
+  // the same way, so that the two can be compared.
   const origin = parseOrigin(formatOrigin({ namespace: bucket.objects?.claim?.namespace, ...declared }));
-  // The search needs a permission that a create does not, and an older driver lacks its calls.
+  // A failed search is ignored: it needs a permission that a create does not, and an older driver lacks its calls.
   const retained = await retainedBy(ctx, bucket, origin).catch(() => []);
   if (retained.length === 0) return;
   ctx.log.warn(

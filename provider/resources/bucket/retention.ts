@@ -48,8 +48,9 @@ export function warnOfClassPolicy(
 }
 
 /**
- * Warns if the program has removed the explicit name that replaced a generated one. Removing a name keeps it, so a user
- * who has reverted that change would not notice that the workloads stay on the newer bucket.
+ * Warns if the program once replaced a generated name with an explicit `name`, and has now removed `name` again. The
+ * resource keeps the explicit name, so a user who expects a revert would not notice that the workloads stay on the
+ * newer bucket.
  */
 export function warnOfKeptName(
   ctx: RunContext,
@@ -104,7 +105,8 @@ export function warnOfEmptyReplacement(
     ctx.log.warn(object, name, text);
     return;
   }
-  // A replaced claim is deleted before its new inputs are known, so the warning lists the cases in which it does not apply.
+  // A replaced claim is deleted before its new inputs are known, so it is not certain that the new bucket will be
+  // empty. The warning therefore names the exceptions, after "unless".
   const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
   const returns = isOtherDriver(olds.driver, news.driver)
     ? ", unless it reverts a move from a Driver that stayed in the program"

@@ -6,7 +6,9 @@ import type { BucketInputs } from "./state";
 
 type Settings = Pick<BucketInputs, "settings" | "secretSettings">;
 
-/** Shorter strings are not masked. Most are keywords such as `Allow`, and masking those would garble unrelated messages. */
+/**
+ * Shorter strings are not masked. Most are keywords such as `Allow`, and masking those would garble unrelated messages.
+ */
 const shortestValue = 12;
 
 /** Adds the values of secret settings to the run's secret mask. */
@@ -15,7 +17,10 @@ export function maskSettings(ctx: RunContext, { settings, secretSettings }: Sett
   for (const text of stringsIn(settings)) if (text.length >= shortestValue) ctx.log.secrets.remember(text);
 }
 
-/** Masks each word of a secret setting in a store's reason, which can quote any part of a value. */
+/**
+ * Masks every word of a secret setting in the store's error message. Masking only the whole value is not enough,
+ * because the store can quote any part of it.
+ */
 export function withoutSetting(
   reason: string,
   { settings, secretSettings }: Settings,

@@ -25,8 +25,8 @@ interface FailedWrite {
 }
 
 /**
- * Writes the settings of one create or update. Each setting has its own call, so that the state can say which ones a failed
- * update has written. A revert of the program then removes those, and leaves the bucket's other settings alone.
+ * Writes the settings of one create or update. Each setting has its own call, so that the state can say which ones a
+ * failed update has written. A revert of the program then removes those, and leaves the bucket's other settings alone.
  */
 export class SettingsWriter {
   readonly #bucketId: string;
@@ -35,7 +35,10 @@ export class SettingsWriter {
   /** The settings that this resource may have written so far. */
   readonly #managed: Set<SettingField>;
   readonly #applied: AppliedSettings;
-  /** Settings that the resource no longer declares, but that a resource which `--target` skips may declare. */
+  /**
+   * Settings whose removal waits for an update without `--target`. This resource no longer declares them, but a
+   * resource that `--target` skips may do so.
+   */
   readonly #postponed = new Set<SettingField>();
   #overwritten: Overwritten = {};
 
@@ -70,8 +73,8 @@ export class SettingsWriter {
     const { name, settings } = this.inputs;
     const empties = settings?.emptyOnDelete === true;
     if (empties && !appliesTo(outs, "emptyOnDelete")) warnOfIdlePurge(ctx, name);
-    // Turning `emptyOnDelete` off and taking access away protect data. These writes come first, and each is attempted even
-    // if another one fails.
+    // Turning `emptyOnDelete` off and taking access away protect data. These writes come first, and each is attempted
+    // even if another one fails.
     const urgent = new Map([
       ...(empties ? [] : [["emptyOnDelete", this.#wanted] as const]),
       ...(olds === undefined ? [] : withdrawnAccess(olds, this.#wanted, this.#bucketId)),
@@ -111,7 +114,10 @@ export class SettingsWriter {
     }
   }
 
-  /** Skips a setting that this resource neither declares nor has written. */
+  /**
+   * Writes or removes one setting, and returns a failure instead of throwing it. Skips a setting that this resource
+   * neither declares nor has written.
+   */
   async #tryWrite(field: SettingField, value: WireSettings): Promise<FailedWrite | undefined> {
     const isOwn = this.#declared.includes(field) || this.#managed.has(field);
     if (!isOwn || !appliesTo(this.outs, field)) return undefined;
@@ -139,16 +145,17 @@ export class SettingsWriter {
     const isGuarded = inputs.protectData && !isOwned(this.outs);
     const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
     this.#applied.note(field, value);
-    // If a later write fails, a removed expiry or public access must not stay listed: a delete would warn that it is in
-    // force.
+    // `#managed` goes into the state if a later write fails. An expiry or public access that was just removed is taken
+    // off that list, or the resource's delete would wrongly warn that the setting is still in force.
     if (isDeclared) this.#managed.add(field);
     else if (value === this.#wanted && settingTable[field].lasting !== undefined) this.#managed.delete(field);
     for (const warning of warnings) ctx.log.warn("bucket", inputs.name, warning);
   }
 
   /**
-   * Records that this resource removes a setting. Returns false instead if another resource declares it now, or may do
-   * so.
+   * Decides whether to remove a setting that this resource no longer declares, and records the removal. Returns false
+   * if another resource declares the setting for the same bucket, or if a resource that `--target` skips may declare
+   * it.
    */
   async #beginRemoval(field: SettingField): Promise<boolean> {
     const { ctx, inputs } = this;

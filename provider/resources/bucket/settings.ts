@@ -73,9 +73,11 @@ export function diffSettings(
   news: BucketInputs,
   { reason }: Pick<DiffStep, "reason">,
 ): boolean {
-  // Only `update` fails for a missing bucket. The engine also calls `diff` during a refresh, which must succeed.
+  // A missing bucket only gets a warning here, because the engine also calls `diff` during a refresh, which must
+  // succeed. The error comes from `update`.
   if (olds.bucketMissing === true) warnOfMissingBucket(ctx, olds);
-  // After a failed update, only the store knows whether the lock was enabled. `update` then asks the store instead.
+  // Object lock cannot be turned off, so removing it from the program is rejected. After a failed update, the state
+  // does not show whether the lock was enabled. `updateWithSettings` then asks the store instead.
   if (reason === "program" && !isIncomplete(olds) && removesObjectLock(ctx, olds, news))
     throw irreversibleLock(olds);
   return isIncomplete(olds) || lostSetting(ctx, olds);
@@ -104,12 +106,14 @@ export async function updateWithSettings(
   const inputs = checked(ctx, news);
   const resends = parametersChanged(olds, news) || olds.parametersUnsettled === true;
   const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
-  // Resending parameters repeats the create call, which would recreate a deleted bucket. This read fails for one instead.
+  // Verify that the bucket exists: `readStored` throws `BucketMissing` otherwise. Resending parameters repeats the
+  // create call, which would silently recreate a deleted bucket.
   if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
   if (olds.bucketMissing === true && isOwned(olds)) await warnOfUndeclaredSettings(ctx, inputs, olds);
   if (removesObjectLock(ctx, olds, news) && (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock)
     throw irreversibleLock(olds);
-  // Resent parameters can overwrite settings, and a transfer of ownership turns `emptyOnDelete` off.
+  // Even unchanged settings are written again after resent parameters, which can overwrite them, and after a transfer
+  // of ownership, which turns `emptyOnDelete` off.
   const isCurrent =
     olds.takeOwnershipFrom === news.takeOwnershipFrom &&
     !resends &&
@@ -134,14 +138,14 @@ function requireSupport(ctx: RunContext, inputs: CheckedInputs): Promise<unknown
 }
 
 /**
- * A failed create or update stores the program's settings although it has not written them. The mark makes the retry do
- * so.
+ * Adds `__managedSettings` to the outputs of a failed create or update. Those outputs contain the program's settings,
+ * although the store has not received them. `__managedSettings` makes the next update write them.
  */
 function withUnwrittenSettings(error: unknown, managed: readonly SettingField[]): unknown {
   return withProperties(error, (outputs) => ({ ...outputs, __managedSettings: [...new Set(managed)] }));
 }
 
-/** The state with the settings that the store has. */
+/** For a refresh: returns the state, with the settings that have drifted replaced by the store's values. */
 export async function refreshSettings(
   ctx: RunContext,
   olds: BucketOutputs | undefined,
@@ -176,14 +180,16 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
   const id = existingBucketId ?? name;
   if (id === undefined || containsUnknown([id, settings, parent])) return [];
   const failures = new CheckFailures();
-  // A replacement is checked twice. After a rename, its first `check` has declared the settings under the stored name, and
-  // that declaration must not count as another resource's.
+  // A replacement is checked twice. After a rename, its first `check` has declared the settings under the stored name,
+  // and that declaration must not count as another resource's.
   const former = stored && resourceOf(stored);
-  // `parameters` can set an expiry too. Declaring it keeps the delete of a renamed entry from reporting it as left behind.
+  // `parameters` can set an expiry too, so those settings are also recorded as declared. After a rename, the delete of
+  // the old state entry would otherwise warn that no resource manages the expiry any more.
   const byParameters = settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}).map(
     ({ field }) => field,
   );
-  // The first `check` of a replacement declared the new settings for the old bucket, which will never get them.
+  // The first `check` of a replacement has recorded the new settings under the old bucket's name. The old bucket will
+  // never get them, so those declarations are withdrawn.
   if (stored?.name !== undefined && stored.name !== id) {
     for (const field of [...byParameters, ...declaredFields(settings)])
       ctx.settingWriters.withdraw({ driver, ids: [stored.name], field }, resourceOf(stored));
@@ -205,8 +211,9 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
 }
 
 /**
- * Names the settings that stay in force in a bucket whose resource is removed, unless another resource declares them.
- * A replacement that is not created yet does not count: if its create fails, no later run knows of the settings.
+ * Warns of settings, such as an expiry or public access, that stay in force in a retained bucket after its resource is
+ * deleted. A setting that another resource declares is left out, except in a replacement that deletes first: if the
+ * create then fails, no resource manages the setting, and no later run can warn of it.
  */
 export function warnOfReleasedSettings(
   ctx: RunContext,
@@ -235,8 +242,9 @@ export function warnOfReleasedSettings(
 }
 
 /**
- * A restored bucket, or the original to which a Driver returns, can still have an expiry or public access that the program
- * has removed since (DATA-013). An administrator may have set it instead, so it is only named.
+ * Warns of an expiry or public access that the bucket has in the store, but that the program does not declare
+ * (DATA-013). A bucket that was restored from a backup, or that is in a Driver's former store, can have settings that
+ * the program has removed since. They are not removed, because an administrator may have set them on purpose.
  */
 async function warnOfUndeclaredSettings(
   ctx: RunContext,
@@ -267,7 +275,10 @@ async function warnOfUndeclaredSettings(
   ctx.log.warn("bucket", olds.name, text);
 }
 
-/** Call before a delete. If an update that turned `emptyOnDelete` off has failed, the store would still empty the bucket. */
+/**
+ * Call before a delete. Turns `emptyOnDelete` off in the store if the update that should have done so has failed.
+ * Otherwise the driver would still delete the bucket's objects.
+ */
 export async function syncEmptyOnDelete(
   ctx: RunContext,
   olds: BucketOutputs,
@@ -307,7 +318,8 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
     const reply = await extensionClient(connect(ctx, driver), target).getBucketSettings({ bucketId, fields });
     const stored = reply.settings ?? toWire({}, bucketId);
     const recorded = toWire(settings, bucketId);
-    // A failed update has not yet turned `emptyOnDelete` off in the store. That is no drift, and the state must keep it off.
+    // If a failed update has left `emptyOnDelete` on in the store, that is not reported as drift. The state keeps the
+    // program's value, so that the next update or delete still turns the setting off.
     const pending = isDisablingEmptyOnDelete(olds) ? "emptyOnDelete" : undefined;
     const drifted = fields.filter((field) => field !== pending && !sameSetting(field, recorded, stored));
     const refreshed = { ...olds };
@@ -346,14 +358,18 @@ async function refresh(ctx: RunContext, olds: BucketOutputs): Promise<BucketOutp
 }
 
 /**
- * True for an expiry or public access. A refresh may have read a stale value of such a setting. If the program then declares
- * that same value, the update must still write it, or the store could keep the expiry or stay public.
+ * True for an expiry or public access. A refresh may have read a stale value of such a setting. If the program then
+ * declares that same value, the update must still write it, or the store could keep the expiry or stay public.
  */
 function mustBeRewritten(field: SettingField): boolean {
   return settingTable[field].lasting !== undefined;
 }
 
-/** Reads settings before an update. @throws CosiError `BucketMissing`, even if `fields` is empty. */
+/**
+ * Reads settings from the store before an update. With empty `fields`, it only verifies that the bucket exists.
+ *
+ * @throws CosiError `BucketMissing`
+ */
 async function readStored(
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -14,10 +14,12 @@ type Declarers = Partial<Record<SettingField, Declaration[]>>;
 const programs = new WeakMap<object, { readonly all: Declarers; readonly adopting: Declarers }>();
 
 /**
- * The `sharedSettings` input of a bucket: the settings that another resource of the program may declare for it. With
- * `--target`, the provider learns of that resource in no other way. It does not store the input.
+ * The `sharedSettings` input of a bucket: the settings that another resource of the program may declare for the same
+ * bucket. If `--target` skips that resource, the provider needs this list to avoid removing its settings. The input is
+ * not stored.
  *
- * Waiting for another bucket's id could deadlock, so any two resources count as sharing a bucket if one adopts.
+ * Waiting for another bucket's ID could deadlock, so IDs are not compared. Any two resources count as sharing a bucket
+ * if one of them has `existingBucketId`.
  */
 export async function sharedSettingsInput(bucket: Declaration): Promise<SettingField[] | undefined> {
   const key = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor() ?? programs;

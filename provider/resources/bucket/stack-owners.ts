@@ -6,8 +6,9 @@ import type { RunContext } from "../../run/context";
 import type { CheckedInputs } from "./state";
 
 /**
- * Sends a change of an adopted bucket together with the owner IDs of this stack. The driver rejects a risky change if the
- * bucket has another owner. The call is then repeated with the IDs of the stack's claims, which need a read of the state.
+ * Sends a settings change for an adopted bucket together with this stack's owner IDs. The driver rejects a risky change
+ * if the bucket's owner is not among them. The call is then repeated with the owner IDs of the stack's claims added.
+ * Those are left out at first, because finding them needs a read of the state.
  */
 export async function withStackOwners<Result>(
   ctx: RunContext,
@@ -26,7 +27,9 @@ export async function withStackOwners<Result>(
   }
 }
 
-/** The owner IDs of this stack that the run knows without a request: one for each Driver, and those of this resource. */
+/**
+ * The owner IDs of this stack that the run knows without a request: one for each Driver, and those of this resource.
+ */
 function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucketId: string): string[] {
   const owners = [
     ownerOf(driver),
@@ -38,7 +41,9 @@ function stackOwners(ctx: RunContext, { driver, objects }: CheckedInputs, bucket
   return [...new Set(owners)];
 }
 
-/** The owner IDs of this stack's claims. They come from the state, because this update may be removing the last claim. */
+/**
+ * The owner IDs of this stack's claims. They come from the state, because this update may be removing the last claim.
+ */
 async function claimOwners(ctx: RunContext, inputs: CheckedInputs): Promise<string[]> {
   const state = await ctx.state.read();
   if (state === undefined) {

@@ -44,7 +44,10 @@ export interface BucketInputs
   name?: string;
   /** The name was generated. Absent in old state. */
   nameComputed?: boolean;
-  /** Added by check: the buckets that the resource had, by a digest of the inputs that identify them. */
+  /**
+   * The names of buckets that this resource had before a replacement, keyed by a digest of the inputs that each was
+   * created with. `check` adds it, so that reverting those inputs returns to the earlier bucket.
+   */
   __formerNames?: Record<string, string>;
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
@@ -53,14 +56,14 @@ export interface BucketInputs
   secretSettings?: boolean;
   /** The Driver's `s3.endpoint` is not secret, so messages may show it. `diff` ignores this flag. */
   plainEndpoint?: boolean;
-  /** @default a change replaces the bucket */
+  /** What happens when `parameters` change. @default a change replaces the bucket */
   parametersChange?: ParametersChange;
   settings?: Settings;
   protocol?: Protocol;
   anonymousAccess?: AnonymousAccess;
   accessMode?: AccessMode;
   deletionPolicy?: DeletionPolicy;
-  /** The policy was not copied from a class. */
+  /** `deletionPolicy` was set on the resource itself, not copied from a class, so it can change in place. */
   ownDeletionPolicy?: boolean;
   deleteTimeoutSeconds?: number;
   waitUntilReady?: boolean;
@@ -74,7 +77,9 @@ export interface BucketInputs
   protectData?: boolean;
   bucketClassName?: string;
   objects?: BucketObjects;
-  /** What a delete would do, as a sentence. `check` adds it as an input, because a destroy preview shows only inputs. */
+  /**
+   * What a delete would do, as a sentence. `check` adds it as an input, because a destroy preview shows only inputs.
+   */
   onDelete?: string;
 }
 
@@ -99,17 +104,19 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   lostClaim?: string | null;
   /** The create failed without effect. The resource is kept only to remove a finalizer. */
   nothingMade?: boolean;
-  /** Only during a delete: the policies of the Kubernetes objects cannot be read. */
+  /**
+   * Set only during a delete: the Kubernetes objects cannot be reached, so their deletion policies count as unknown.
+   */
   objectsUnreachable?: boolean;
   /** New parameters were sent, and the outcome is unknown. */
   parametersUnsettled?: boolean;
-  /** Created, but not reported as ready. */
+  /** The create succeeded, but the driver has not reported the resource as ready. The next update polls again. */
   notReady?: boolean;
-  /** A refresh found that the store no longer has the bucket. */
+  /** A refresh found that the store no longer has the bucket. An update also sets it after a move to another store. */
   bucketMissing?: boolean;
-  /** The store that the driver reported. */
+  /** The identity of the bucket's store, as the driver reported it. Later calls expect the same store. */
   __store?: string;
-  /** It was copied to that store without its ownership record. */
+  /** The bucket was copied to the store in `__store` without its ownership record. */
   __isCopy?: boolean;
   /** The store has not recorded the change to `Retain`, so the next update sends it again. */
   __policyUnrecorded?: boolean;
@@ -117,7 +124,7 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __managedSettings?: SettingField[];
   /** The parameters of a database that the next update writes, after a failure or drift. */
   __pendingParameters?: string[];
-  /** The values that the store had before this resource first wrote them, as JSON. */
+  /** The values that the bucket's settings had before this resource first overwrote them, as JSON. */
   __overwrittenSettings?: string;
   schemaVersion: number;
 }
@@ -165,15 +172,18 @@ export function isOwned(bucket: StoredProperties): boolean {
   return storedFacts(bucket).adopted !== true;
 }
 
-/** The inputs by which a driver distinguishes buckets of the same name. */
+/**
+ * The inputs that `ownedBucket` reads. A driver returns an existing bucket for a repeated create only if the
+ * parameters, the protocol and the access modes match.
+ */
 type CreateInputs = Pick<
   BucketInputs,
   "driver" | "parameters" | "protocol" | "accessMode" | "anonymousAccess" | "existingBucketId"
 >;
 
 /**
- * The bucket's entry in the ownership index. The name always counts as an id, since an unconfirmed create has no
- * other.
+ * Describes the bucket for `ctx.buckets`, which tracks which resources of this run use which bucket. The name is always
+ * listed as an ID, because it is the only one known after an unconfirmed create.
  */
 export function ownedBucket(
   {
@@ -193,7 +203,10 @@ export function ownedBucket(
   };
 }
 
-/** Narrows the inputs that `check` returned, and masks secret parameters. */
+/**
+ * Asserts that the inputs have the values that `check` adds, and registers secret parameters and settings for masking
+ * in messages.
+ */
 export function checked(ctx: RunContext, inputs: BucketInputs): CheckedInputs {
   maskParameters(ctx, inputs);
   maskSettings(ctx, inputs);
@@ -243,7 +256,10 @@ export function invalidResponse(inputs: CheckedInputs, message: string): FailedR
   return failedBucket(inputs, null, withCode("InvalidCreateResponse", message));
 }
 
-/** The info of a bucket without a create response. `null` if the contract's later calls do not need it. */
+/**
+ * The `bucketInfo` of a bucket for which the driver has returned none, such as an adopted bucket. `null` if the
+ * contract's later calls do not need it.
+ */
 export function defaultBucketInfo({
   driver,
   protocol = "S3",

@@ -13,7 +13,10 @@ interface StoredDriver {
   readonly plainEndpoint?: boolean;
 }
 
-/** What users call the resource's data. Beside Kubernetes, "deployment" would read as a workload. */
+/**
+ * The noun for the resource in messages. The bundled PostgreSQL driver's "deployment" is called "database", because
+ * users would think of a Kubernetes Deployment.
+ */
 export function dataNoun(driver: DriverReference): string {
   return isBundledPostgresDriver(driver) ? "database" : contractTerms(driver).object;
 }
@@ -61,8 +64,8 @@ function printableAddress(
 }
 
 /**
- * True if the program's text gives a bundled driver another address than the state has. A preview knows no more than
- * that. An update asks the driver instead: see `matchStore`.
+ * True if the Driver's inputs give a bundled driver another store address than the state has. A preview can only
+ * compare inputs. An update asks the driver which store it reaches: see `matchStore`.
  */
 export function declaresOtherAddress(stored: ResolvedDriver, current: ResolvedDriver): boolean {
   const partsOf = ({ s3, postgres, environment = {} }: ResolvedDriver) => [

@@ -29,7 +29,8 @@ export function appAdvice(parent: unknown): { advice?: InputAdvice } {
 export type Retrying = (what: string) => void;
 
 /**
- * Describes a driver call for its messages and its lock.
+ * Names the bucket and the driver of a call, for the call's messages and for the lock that serializes calls on one
+ * bucket.
  *
  * @param bucket The bucket's id, or its name while the id is unknown.
  */
@@ -52,7 +53,7 @@ export function targetOf(
   };
 }
 
-/** The circumstances of a driver call. A bucket without Kubernetes objects has at most `earlierAttempt`. */
+/** Options of a driver call. Only a bucket with Kubernetes objects has `secrets` and `retrying`. */
 export interface CallOptions {
   /** An earlier run sent the same call, which may have succeeded. @default false */
   readonly earlierAttempt?: boolean;

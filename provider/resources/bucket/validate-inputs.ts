@@ -42,7 +42,8 @@ export function validateInputs(
   failures.validate(existingId, inputs.existingBucketId, (value) => existingIdProblem(value, inputs));
   validateTakeOwnership(failures, inputs);
   validateAccount(failures, inputs);
-  // A claim's component passes the name that a new bucket would get even when it adopts one, so it may have both inputs.
+  // A claim's component always passes a `name`, even when it adopts a bucket. So only a bucket without Kubernetes
+  // objects is rejected for having both `name` and `existingBucketId`.
   if (inputs.existingBucketId !== undefined && name !== undefined && objects === undefined)
     failures.add("name", `cannot be combined with ${existingId}. Remove one of them.`);
   failures.validate(nameInputOf(parent), name, (value) => nameProblem(value, driver));

@@ -11,7 +11,9 @@ type Switch = {
   [Key in keyof Settings]-?: Settings[Key] extends boolean | undefined ? Key : never;
 }[keyof Settings];
 
-/** Validates the known values of `settings`. Their types are already checked. Messages omit values, which can be secret. */
+/**
+ * Validates the known values of `settings`. Their types are already checked. Messages omit values, which can be secret.
+ */
 export function validateSettings(failures: CheckFailures, settings: Settings): void {
   const expect = <T>(
     path: string,
@@ -131,7 +133,7 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
         'not use the reserved prefixes "cosi-" and "aws:"',
       );
       expect("tags", tags, hasValidTags, tagLengths);
-      // S3 allows 50 tags, and the driver's record needs up to five.
+      // S3 allows 50 tags, and the driver needs up to five of them for the bucket's ownership record.
       expect("tags", tags, (all) => Object.keys(all).length <= 45, "have at most 45 entries");
     },
     policy() {

@@ -11,8 +11,8 @@ import { settingTable } from "../../contracts/extension/setting-table";
 import type { BucketOutputs } from "./state";
 
 /**
- * The writes of an update that take access away, which are sent before all others. Each value is `wanted`, or an
- * intermediate policy that only ends public access.
+ * The writes of an update that take access away, which are sent before all others. Maps each such setting to the value
+ * to write: `wanted`, or for `policy` possibly the old policy without public read access.
  */
 export function withdrawnAccess(
   { settings = {}, __managedSettings: partlyApplied }: BucketOutputs,
@@ -24,15 +24,18 @@ export function withdrawnAccess(
     const { risk, isRiskier = () => true } = settingTable[field];
     if (risk !== "publish" && risk !== "disclose") return false;
     if (!hasEffect(field, wanted[field])) return true;
-    // A change that also widens access is not urgent. Nor is a new Deny statement, which could block the remaining writes.
+    // A change that also widens access is not urgent. Nor is a new Deny statement, which could block the remaining
+    // writes.
     if (isRiskier(wanted, before) || (field === "policy" && losesDeny(wanted.policy, before.policy)))
       return false;
     if (partlyApplied === undefined) return !sameSetting(field, before, wanted);
-    // After a failed update, the state has the declared values, and the store may still have wider ones.
+    // After a failed update, the state has the program's values, but the store may still allow more access. So every
+    // setting that this resource may have written counts as urgent, except a policy that allows everyone.
     return partlyApplied.includes(field) && !(field === "policy" && allowsEveryone(wanted.policy));
   };
   const writes = new Map(settingFields.filter(withdraws).map((field) => [field, wanted]));
-  // `publicRead` is stored in the policy. It is ended in a write of its own, because the store may reject the new policy.
+  // `publicRead` is a statement in the bucket policy. The old policy is first written without that statement, so that
+  // public access ends even if the store rejects the new policy.
   if (partlyApplied === undefined && before.publicRead && !allowsEveryone(wanted.policy)) {
     const closed = toWire({ ...settings, publicRead: false }, bucketId);
     if (!sameSetting("policy", closed, wanted)) writes.set("policy", closed);
