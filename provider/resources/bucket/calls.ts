@@ -46,7 +46,8 @@ import { servesExtension } from "../driver/capabilities";
 /**
  * Creates the bucket, and interprets the driver's response.
  *
- * @throws FailedResourceError if the bucket may exist. Any other error means that it was not created.
+ * @throws FailedResourceError if this call or an earlier attempt may have created the bucket. Any other error means
+ * that neither did, although the name may be taken.
  */
 export async function createBucket(
   ctx: RunContext,

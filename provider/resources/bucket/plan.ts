@@ -271,7 +271,10 @@ function onDelete(inputs: BucketInputs): string {
   return `${withAccount ? "revokes its account, " : ""}keeps the ${object} and its data (${why})`;
 }
 
-/** The changed inputs that require a replacement. An unknown value may turn out equal, so it replaces nothing. */
+/**
+ * The changed inputs that require a replacement. An unknown value may turn out equal, so it replaces nothing, except for
+ * a claim's bucket in `replacingNames`.
+ */
 function replacingInputs(olds: BucketOutputs, news: BucketInputs): string[] {
   const replaces = replacingNames(olds, news);
   // Changed parameters replace the bucket, unless `parametersChange` says to resend or reject them. After an

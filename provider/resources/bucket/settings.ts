@@ -139,7 +139,10 @@ function requireSupport(ctx: RunContext, inputs: CheckedInputs): Promise<unknown
 
 /**
  * Adds `__managedSettings` to the outputs of a failed create or update. Those outputs contain the program's settings,
- * although the store has not received them. `__managedSettings` makes the next update write them.
+ * although the store has not received them. Any `__managedSettings`, even an empty one, makes the next update write
+ * them.
+ *
+ * @param managed The settings that this resource may have written earlier.
  */
 function withUnwrittenSettings(error: unknown, managed: readonly SettingField[]): unknown {
   return withProperties(error, (outputs) => ({ ...outputs, __managedSettings: [...new Set(managed)] }));
@@ -188,8 +191,8 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
   const byParameters = settingsInForce({}, existingBucketId === undefined ? inputs.parameters : {}).map(
     ({ field }) => field,
   );
-  // The first `check` of a replacement has recorded the new settings under the old bucket's name. The old bucket will
-  // never get them, so those declarations are withdrawn.
+  // If the first `check` of a replacement kept the old bucket's name, it recorded the new settings under that name. The
+  // old bucket will never get them, so those declarations are withdrawn.
   if (stored?.name !== undefined && stored.name !== id) {
     for (const field of [...byParameters, ...declaredFields(settings)])
       ctx.settingWriters.withdraw({ driver, ids: [stored.name], field }, resourceOf(stored));
