@@ -13,7 +13,6 @@ type Hook = keyof pulumi.ResourceHookBinding;
 export const ignoredEverywhere = {
   customTimeouts:
     "Set the Driver's callTimeoutSeconds, or the resource's own timeout argument, such as timeoutSeconds.",
-  envVarMappings: "It applies only to provider resources. Set the Driver's environment instead.",
 } satisfies IgnoredOptions;
 
 const noPlugin = "The resource's provider is part of the installed pulumi-cosi package.";
@@ -23,7 +22,6 @@ export const ignoredByDynamicResources: IgnoredOptions = {
   ...ignoredEverywhere,
   version: noPlugin,
   pluginDownloadURL: noPlugin,
-  providers: "It applies only to components.",
   replaceOnChanges: "An input that changes in place is still updated in place. Use replacementTrigger.",
 };
 

@@ -19,7 +19,7 @@ async function main(command: string | undefined, file: string) {
   try {
     if (command === "preview") await stack.preview(options);
     else if (command === "destroy") await stack.destroy({ ...options, runProgram: true });
-    else await stack.up(options);
+    else await stack.up({ ...options, continueOnError: command !== "up" });
     return { succeeded: true, events, text };
   } catch (error) {
     return { succeeded: false, events, text: String(error) };

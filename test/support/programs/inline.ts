@@ -10,6 +10,8 @@ export interface InlineResult {
   readonly events: readonly EngineEvent[];
   /** The CLI's output, with diffs. */
   readonly text: string;
+  readonly warnings: string;
+  readonly errors: string;
 }
 
 /**
@@ -18,7 +20,7 @@ export interface InlineResult {
  */
 export async function runInline(
   stack: Stack,
-  command: "preview" | "up" | "destroy",
+  command: "preview" | "up" | "up --continue-on-error" | "destroy",
   file: string,
   variables: Readonly<Record<string, string>> = {},
 ): Promise<InlineResult> {
@@ -28,11 +30,16 @@ export async function runInline(
     execArgv: ["--require", typescriptLoader],
     stdio: ["ignore", "ignore", "pipe", "ipc"],
   });
-  let result: InlineResult | undefined;
+  let result: Omit<InlineResult, "warnings" | "errors"> | undefined;
   let errors = "";
   child.on("message", (message: InlineResult) => (result = message));
   child.stderr?.on("data", (part: Buffer) => (errors += part.toString()));
   await once(child, "close");
   if (result === undefined) throw new Error(`the inline program crashed:\n${errors}`);
-  return result;
+  const diagnostics = result.events.flatMap(({ diagnosticEvent }) => diagnosticEvent ?? []);
+  const textOf = (wanted: string) =>
+    diagnostics.flatMap(({ severity, urn = "", message }) =>
+      severity === wanted ? `${urn} ${message}` : [],
+    );
+  return { ...result, warnings: textOf("warning").join(""), errors: textOf("error").join("") };
 }
