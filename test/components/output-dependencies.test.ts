@@ -168,6 +168,9 @@ const components: Record<string, readonly [make: Make, through: string, key?: st
   ),
 };
 
+const retainingComponents: pulumi.ResourceTransformation = ({ type, props, opts }) =>
+  type.startsWith("cosi:") ? { props, opts: { ...opts, retainOnDelete: true } } : undefined;
+
 describe("the dependencies and options that components register", function () {
   this.timeout(120_000);
   const cases = Object.entries(components).map(([title, [make, through, key]], index) => {
@@ -181,6 +184,7 @@ describe("the dependencies and options that components register", function () {
     all = await registrations(() => {
       for (const { make, name } of cases) consume(name, make(name, { protect: true, retainOnDelete: true }));
       consume("plain", appBucket(fromDriver)("plain"));
+      appBucket(fromDriver)("transformed", { transformations: [retainingComponents] });
       controlledAccess({})("access", {});
       const existingBucketName = bucketNameOf(listed("objectstorage.Bucket")("old", {}));
       new BucketClaim("named", { namespace, protocols: ["S3"], ...fromDriver("named"), existingBucketName });
@@ -230,6 +234,11 @@ describe("the dependencies and options that components register", function () {
       );
     });
   }
+
+  it("leave the key replaceable if a transformation retains the component", () => {
+    const { retain, deletedWith } = find("BucketAccess transformed");
+    assert.deepEqual([retain, deletedWith], [false, "component transformed"]);
+  });
 
   it("revoke the key with a component that is not retained", () => {
     const { retain, deletedWith } = find("BucketAccess plain");
