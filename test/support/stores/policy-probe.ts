@@ -170,7 +170,11 @@ export class PolicyProbe {
       ({ headers } = await (await signer).sign(request));
     }
     const url = `${this.store.endpoint}${path}?${new URLSearchParams(query).toString()}`;
-    const response = await directFetch(url, { method, headers, body: body ?? null });
-    return { status: response.status, body: await response.text() };
+    for (let attempt = 1; ; attempt++) {
+      const response = await directFetch(url, { method, headers, body: body ?? null });
+      const result = { status: response.status, body: await response.text() };
+      // A proxy's 502 is not the store's decision, and every request here is idempotent.
+      if (result.status !== 502 || attempt === 5) return result;
+    }
   }
 }
