@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { storeCredentials, withEndpoint } from "../../../tools/local/example-store";
 import { Page } from "../../support/docs/page";
 import { linkPlugin } from "../../support/linked-plugin";
 import { runInline } from "../../support/programs/inline";
@@ -28,7 +29,9 @@ new cosi.AppBucket("child", { ...args, bucketName: "child" }, { parent });
 guard("child", parent);
 
 class PluginDriver extends pulumi.CustomResource {}
-const { reference } = new PluginDriver("cosi:index:Driver", "plugin", { command: ["cosi-driver-s3"], reference: undefined });
+const { reference } = new PluginDriver("cosi:index:Driver", "plugin", {
+  s3: { endpoint: "https://s3.example.com", credentialsFromEnv: "STORE" }, reference: undefined,
+});
 const remote = { ...args, driver: reference, bucketName: "plugin" };
 const ofPlugin = new pulumi.ComponentResource("cosi:index:AppBucket", "plugin", remote, {}, true);
 guard("plugin", ofPlugin, ofPlugin.bucketName);
@@ -50,7 +53,7 @@ describe("the recipe for a hook that runs before a deletion", function () {
     const issuer = () => Promise.resolve(cluster.issuer);
     store = await skipIfUnavailable(this, "MinIO", TestStore.start("minio", issuer));
     stops.unshift(() => store.server.stop());
-    stack = await Stack.create({ source: "" }, { ...cluster.variables, ...store.variables });
+    stack = await Stack.create({ source: "" }, { ...cluster.variables, ...storeCredentials(store.server) });
     stops.unshift(() => stack.remove());
     linkPlugin(stack);
   });
@@ -62,7 +65,7 @@ describe("the recipe for a hook that runs before a deletion", function () {
 
   /** The backup script records its argument, and exits with `backupStatus`. */
   function run(command: Parameters<typeof runInline>[1], source: string, backupStatus = 0) {
-    stack.write(source.replace('namespace: "default"', 'namespace: "staging"'));
+    stack.write(withEndpoint(source, store.server).replace('namespace: "default"', 'namespace: "staging"'));
     const script = `#!/bin/sh\necho "$1" >> backups.txt\nexit ${backupStatus}\n`;
     fs.writeFileSync(inFolder("back-up.sh"), script, { mode: 0o755 });
     fs.writeFileSync(inFolder("backups.txt"), "");
