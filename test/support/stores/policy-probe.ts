@@ -170,11 +170,17 @@ export class PolicyProbe {
       ({ headers } = await (await signer).sign(request));
     }
     const url = `${this.store.endpoint}${path}?${new URLSearchParams(query).toString()}`;
+    // MinIO sometimes closes a kept-alive connection under the next request, which a proxy reports as 502. Neither is
+    // the store's decision, and every request here is idempotent.
     for (let attempt = 1; ; attempt++) {
-      const response = await directFetch(url, { method, headers, body: body ?? null });
-      const result = { status: response.status, body: await response.text() };
-      // A proxy's 502 is not the store's decision, and every request here is idempotent.
-      if (result.status !== 502 || attempt === 5) return result;
+      const isLast = attempt === 5;
+      try {
+        const response = await directFetch(url, { method, headers, body: body ?? null });
+        const result = { status: response.status, body: await response.text() };
+        if (result.status !== 502 || isLast) return result;
+      } catch (error) {
+        if (isLast) throw error;
+      }
     }
   }
 }
