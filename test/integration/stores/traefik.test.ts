@@ -3,6 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { Driver } from "../../../drivers/s3/core/driver";
 import { kindOf } from "../../../drivers/s3/core/store-error";
 import { BucketSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { readRecord } from "../../../provider/util/values";
 import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment, reachedAt, serversOf } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
@@ -28,6 +29,17 @@ const WEB_PAGE = {
   headers: { "content-type": "text/html" },
   body: "<!DOCTYPE html><html></html>",
 };
+
+/** A probe of an anonymous right that gets no response from the store is neither allowed nor denied. */
+function withProbesApart(result: unknown): { rest: unknown; probes: string[] } {
+  const { anonymous, ...rest } = readRecord(result);
+  if (anonymous === undefined) return { rest: result, probes: [] };
+  const outcomes = Object.entries(anonymous as Record<string, string[]>);
+  return {
+    rest,
+    probes: outcomes.flatMap(([outcome, rights]) => rights.map((right) => `${right} ${outcome}`)),
+  };
+}
 
 describe("the stores behind Traefik", function () {
   this.timeout(300_000);
@@ -105,7 +117,13 @@ describe("the stores behind Traefik", function () {
               const text = JSON.stringify(result ?? "nothing");
               const isUnknown = result === "failed" || text.includes("not from the store");
               const message = `${subject}, with ${ingress} after ${passed} requests: ${text}`;
-              assert.ok(isUnknown || isDeepStrictEqual(result, truth), message);
+              const [found, known] = [withProbesApart(result), withProbesApart(truth)];
+              assert.ok(isUnknown || isDeepStrictEqual(found.rest, known.rest), message);
+              assert.deepEqual(
+                found.probes.filter((probe) => !known.probes.includes(probe)),
+                [],
+                message,
+              );
               assert.doesNotMatch(text, /"key":"(missing|dead)"|"lost":\["/, message);
             }
           }
