@@ -105,7 +105,14 @@ describe("the stores behind Traefik", function () {
           account: () => driver.hasAccount(accountId, false),
           accounts: () => driver.checks.list([accountId]),
           rights: () => driver.checks.inspect({ bucketId, accountId, additionalBuckets: [] }, key, "search"),
-          reach: () => driver.reachOf(bucketId, { withAccounts: true }),
+          async reach() {
+            const reach = await driver.reachOf(bucketId, { withAccounts: true });
+            // Garage lists a bucket's keys in another order each time.
+            return {
+              ...reach,
+              holders: reach.holders.toSorted((one, other) => one.id.localeCompare(other.id)),
+            };
+          },
           ...Object.fromEntries(fields.map((field) => [field, () => driver.settings.get(bucketId, [field])])),
         };
         for (const [subject, read] of Object.entries(reads)) {
