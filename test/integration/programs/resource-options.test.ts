@@ -91,6 +91,8 @@ describe("each resource option, on the real engine", function () {
       diffs: second.text
         .split(/^(?=.*: \((?:update|create|delete|replace|same)\S*\)$)/m)
         .filter((block) => block.includes(`::${name}]`))
+        // The CLI prints the outputs of a finished step without a header, so they may be another resource's.
+        .map((block) => block.split("--outputs:--")[0])
         .join(),
       hasFailed: second.events.some((event) => isOwn(event.resOpFailedEvent?.metadata.urn)),
       hasBucket: buckets.some((bucket) => bucket.startsWith(name)),

@@ -254,7 +254,7 @@ export const table: Readonly<Record<Option, Row>> = {
     verdicts: ["Warns", "Works", "Ignored"],
     alone: ["core"],
     options: ({ changedArguments: [applied] }) => ({ hideDiffs: [applied] }),
-    hadEffect: ({ diffs }) => diffs.includes("(hidden)") && !/~ .*applied-2/.test(diffs),
+    hadEffect: ({ diffs }) => diffs.includes("(update)") && !diffs.includes("applied-2"),
   },
   additionalSecretOutputs: {
     verdicts: ["Warns", "Works", "Ignored"],
