@@ -11,6 +11,8 @@ describe("options that name an argument whose input has another name", () => {
   });
 
   it("hide the diffs of that input, and of the output with the argument's name", () => {
-    assert.deepEqual(ignoringInputs({ hideDiffs: ["region"] }, inputs), { hideDiffs: ["region", "defaultRegion"] });
+    assert.deepEqual(ignoringInputs({ hideDiffs: ["region"] }, inputs), {
+      hideDiffs: ["region", "defaultRegion"],
+    });
   });
 });
