@@ -27,7 +27,11 @@ describe("the manual's lists and addresses", () => {
   });
 
   it("has each page that a message names, also in released versions", () => {
-    const released = ["docs/controller-mode.md", "docs/object-bucket-claims.md", "docs/recovery.md"];
+    const released = [
+      "docs/controller-mode.md#what-a-deletion-can-leave",
+      "docs/object-bucket-claims.md",
+      "docs/recovery.md",
+    ];
     const named = distinct(source, /\bdocs\/[\w/-]+\.md(#[\w-]+)?/g);
     assert.ok(named.length >= released.length);
     const root = new Page("README.md");
