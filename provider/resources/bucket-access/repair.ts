@@ -11,7 +11,7 @@ import type { KnownAccount } from "./account";
 import { hasFinding, warnOfAccess, warnOfFailedRepair } from "./findings";
 import type { CheckedInputs } from "./inputs";
 import { accountClient, inspectAccount, type AccountObservation } from "./observation";
-import { guardReissue, isOutdatedBySecret } from "./replacement";
+import { guardNewSecret, isOutdatedBySecret } from "./replacement";
 import type { AccessOutputs } from "./state";
 
 type NewKey = Pick<KnownAccount, "grantedAt" | "__repairFailed"> & { readonly granted: GrantedCredentials };
@@ -41,8 +41,7 @@ export async function repairAccount(
   };
   const damage = damageToKey(ctx, olds, scope, found);
   if (damage === "replaced" || damage === "rejectsKey") {
-    // If the state is outdated, Pods may be using a later secret of this account, which the reset would end.
-    await guardReissue(ctx, inputs, olds);
+    await guardNewSecret(ctx, inputs, olds);
     await revokeByEvidence({ store: damage }, reset);
   } else if (damage === undefined && hasNewerKey(olds) && (await isOutdatedBySecret(ctx, olds)))
     await reset();

@@ -133,11 +133,30 @@ export async function guardReissue(
     return;
   if (previous === undefined) return guardFirstGrant(ctx, inputs, account);
   // If a refresh has listed the accounts of the later state, the Secret has a waiting key, which this grant does not end.
-  const hasNewerKey = previous.waitingKeys.some(({ untracked }) => untracked?.isNewer);
   const isRejected = olds?.keyRejected === true;
-  if (hasNewerKey && (olds === undefined || isRejected)) return;
+  if (listsNewerKey(previous) && (olds === undefined || isRejected)) return;
   const grant = { name: account.name, previous, isRejected };
   await permitReissue(ctx, account, (secret, live) => Promise.resolve(periodOfLaterKey(grant, secret, live)));
+}
+
+/**
+ * Call before an existing account gets a new secret, because the store rejects the state's secret. If the state is
+ * outdated, a later update may have set the account's present secret, and Pods may use it.
+ *
+ * @throws RejectedError if Pods may hold that secret.
+ */
+export async function guardNewSecret(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  olds: AccessOutputs,
+): Promise<void> {
+  if (!listsNewerKey(accountOf(ctx, olds))) return guardReissue(ctx, inputs, olds);
+  // The store has both a later account and a later secret of this one. No Pod shows which of the two it has read.
+  await permitReissue(ctx, accountOf(ctx, inputs), (secret) => Promise.resolve(periodOfHiddenKey(secret)));
+}
+
+function listsNewerKey({ waitingKeys }: Pick<Account, "waitingKeys">): boolean {
+  return waitingKeys.some(({ untracked }) => untracked?.isNewer);
 }
 
 /** Guards a grant for which the provider has received no state entry. */
