@@ -123,7 +123,9 @@ export function validateContractChange(
 interface Sender {
   readonly driver: DriverReference;
   readonly name: string | undefined;
-  readonly history: History<Pick<Entry, "objects"> & { readonly parent?: string }>;
+  readonly history: History<
+    Pick<Entry, "objects"> & { readonly parent?: string; readonly takeOwnershipFrom?: string }
+  >;
 }
 
 /**
@@ -135,7 +137,7 @@ export function duplicateNameProblem(
   kind: string,
   { driver, name, history }: Sender,
 ): string | undefined {
-  const { parent, objects } = history.inputs ?? {};
+  const { parent, objects, takeOwnershipFrom } = history.inputs ?? {};
   if (name === undefined || containsUnknown([name, parent])) return undefined;
   const other = ownership.reserveName({ driver, ids: [[name]] }, history.id);
   if (other === undefined) return undefined;
@@ -145,10 +147,12 @@ export function duplicateNameProblem(
   // Other claims derive their bucket names from UIDs, which cannot collide.
   const ownInput = kind === contractTerms(driver).object ? nameInputOf(parent) : "name";
   const input = objects?.model === objectBucketModel ? "bucketName" : ownInput;
-  return (
-    `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${describeResource(other)}. Give one of them another ` +
-    `${input}. After a rename, change the new resource.`
-  );
+  // An adopted bucket has the name that the store gave it, so its resource cannot choose another.
+  const advice =
+    takeOwnershipFrom === undefined
+      ? `Give one of them another ${input}. After a rename, change the new resource.`
+      : 'Only one resource can own a bucket. To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain".';
+  return `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${describeResource(other)}. ${advice}`;
 }
 
 /** Pulumi never encrypts resource ids, so a secret name that becomes one is exposed. */

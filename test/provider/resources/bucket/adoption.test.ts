@@ -140,7 +140,7 @@ describe("adopting a bucket through the bundled driver, on a fake store", () => 
     );
     beginRun();
     await failuresOf({ logicalName: "creator", name: "photos" });
-    assertCode(await failuresOf(taking("none")), "DuplicateName", "creator");
+    assertCode(await failuresOf(taking("none")), "DuplicateName", "creator", "remove takeOwnershipFrom");
   });
 
   it("names the inputs of an AppBucket when its name is taken", async () => {
