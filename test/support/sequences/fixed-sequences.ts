@@ -559,6 +559,33 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a trigger in the update that moves a Secret, while a restarted workload names the former one": `minio minio
     staging add slot=a app; staging toggle-restart of=a; staging up-once; staging start-pods of=a kind=plain
     staging toggle-adopted-secret slot=a; staging change-trigger of=a; staging up`,
+  "a second import of an older state, while Pods hold the secret that the first import has set": `minio minio
+    staging add slot=a app; staging set-rotation of=a days=1 overlap=24; staging up-once
+    staging start-pods of=a kind=annotated; staging wait hours=25; staging up-once; staging stall-pods
+    staging toggle-restart of=a; staging change-trigger of=a; staging up
+    staging import-state age=1; staging import-state age=2`,
+  "a takeover of a bucket whose name another resource has kept through a revert": `minio minio
+    staging add slot=b unprotected delete; staging up; staging change-bucket slot=b bucket=logs; staging up
+    staging take-ownership slot=a bucket=logs from=owner; staging up`,
+  "a forced replacement of a claim's access that may revoke under its Pods": `minio minio
+    staging add-claim slot=a access=rw; staging set-rotation of=a in-use=revoke; staging up-once
+    staging start-pods of=a kind=plain; staging up-replace slot=a role=main`,
+  "a failed destroy that applies an alias, and a failed revert without the opposite one": `minio minio
+    staging add slot=a app; staging add slot=b; staging up; staging admin-delete slot=b
+    staging share slot=c access=ro of=b; staging up-in-outage at=1 lost-reply then=retry; staging wrap slot=a
+    staging up-failing-rollout; staging wrap slot=a alias; staging destroy run-program`,
+  "the same destroy and revert, while Pods hold the key": `minio minio
+    staging add slot=a app; staging add slot=b; staging up; staging start-pods of=a kind=plain
+    staging admin-delete slot=b; staging share slot=c access=ro of=b
+    staging up-in-outage at=1 lost-reply then=retry; staging wrap slot=a
+    staging up-failing-rollout; staging wrap slot=a alias; staging destroy run-program`,
+  "a revert that names the way back to a generated bucket name, and then stops for Pods": `minio minio
+    staging add slot=a unprotected app delete=emptying; staging set-rotation of=a wait=0; staging up-once
+    staging start-pods of=a kind=reloader; staging change-limit slot=a limit=prefix
+    staging change-bucket slot=a bucket=photos; staging up-failing-step at=2 of=workload then=revert`,
+  "a Bucket with the name that a removed claim has retained": `minio minio
+    staging add-claim slot=a bucket=photos; staging up; staging remove slot=a; staging up-failing-rollout
+    staging add slot=a bucket=photos; staging up`,
 };
 
 /**
@@ -594,4 +621,11 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "the revert of an unconfirmed role together with s3.oidc": ["GrantUnconfirmed"],
   "a move of the store that also replaces an unprotected claim, and its revert": ["ForeignObject"],
   "a failed update that gives up a key in a lost store, and a destroy": ["DriverCallFailed"],
+  "a second import of an older state, while Pods hold the secret that the first import has set": [
+    "OldKeyHeld",
+  ],
+  "a failed destroy that applies an alias, and a failed revert without the opposite one": [
+    "GrantUnconfirmed",
+  ],
+  "the same destroy and revert, while Pods hold the key": ["GrantUnconfirmed", "OldKeyHeld"],
 };

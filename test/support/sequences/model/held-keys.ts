@@ -112,9 +112,12 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const holders = users.filter(({ kind }) => kind !== "keyless");
   const { overlapHours, whenInUse, waitSeconds = defaultWaitSeconds } = rotationOf(run, key);
   if (overlapHours === 0 && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
-  // After an import, a claim revokes the account whose key the state lacks, and then grants it again.
+  const { replace, role } = run.command;
+  const isForced = typeof key.place !== "string" && key.place.slot === replace && key.place.role === role;
+  // After an import or `--replace`, a claim revokes the account whose key it cannot see, and then grants it again.
   const isGrantedAgain =
-    run.stack.hasImported && run.after.accounts.has(`${run.stack.program.store}/${accountOf(key.login)}`);
+    (run.stack.hasImported || isForced) &&
+    run.after.accounts.has(`${run.stack.program.store}/${accountOf(key.login)}`);
   const isDeletedFirst = namesWithGap(run, key.place).length > 0;
   if ((key.isReissued || isGrantedAgain) && !isDeletedFirst) {
     if (holders.length > 0 && whenInUse !== "revoke") return `under ${names(holders)}`;
@@ -137,8 +140,6 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
       : undefined;
   }
   // `--replace` of an access hides its state entry, so no new entry can list the old key for an overlap.
-  const { replace, role } = run.command;
-  const isForced = typeof key.place !== "string" && key.place.slot === replace && key.place.role === role;
   if (
     !key.bucketChanged &&
     !isForced &&

@@ -125,6 +125,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       const { key, access, place } = handout;
       // Until an update completes, a workload can have the rights of an earlier program. The next invariant covers that.
       if (key.isDeleted || ((place !== "outputs" || key.isReissued) && !isFullUpdate(run))) continue;
+      if (isSupersededEntry(run, handout)) continue;
       const relevant = (rights: object) =>
         Object.entries(rights).filter(([address]) => isCheckable(run, handout, address as Address)) as [
           string,
@@ -386,6 +387,19 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
           })),
         );
       }),
+  );
+}
+
+/**
+ * True for a state entry that has left the program, and whose account a declared access has with a newer secret. A revert
+ * without an alias leaves such an entry if it fails before its deletes. Nothing reads the outputs of that entry.
+ */
+function isSupersededEntry(run: Run, { access, place, key }: KeyLocation): boolean {
+  const declared = run.stack.program.buckets.flatMap(accessesOf);
+  const isDeclared = (name: string) => declared.some((each) => continues(each, { name, aliases: [] }));
+  if (place !== "outputs" || isFullUpdate(run) || isDeclared(access)) return false;
+  return run.keyLocations.some(
+    (other) => other.key !== key && other.key.account === key.account && isDeclared(other.access),
   );
 }
 

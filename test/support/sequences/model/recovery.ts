@@ -184,8 +184,10 @@ function declaredHazards({ stack, command, stateAfter }: Run, address: Address):
     ]);
 }
 
-/** True if the run advises setting `name` or `bucketName` to the name of this bucket. */
-function adviceNamesBucket({ result }: Run, address: Address): boolean {
+/** True if the revert, or an earlier attempt at it, advises setting `name` or `bucketName` to the name of this bucket. */
+function adviceNamesBucket(run: Run, address: Address): boolean {
   const [, bucket] = partsOf(address);
-  return ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`));
+  return [run, ...(run.reverts?.failed ?? [])].some(({ result }) =>
+    ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`)),
+  );
 }

@@ -76,7 +76,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "a Driver requests the name of a bucket that another Driver created": {
-    error: /\[BucketAlreadyExists\] .*another owner/,
+    error: /\[BucketAlreadyExists\] .*(another owner|an earlier deployment of this stack)/,
     applies: (run) =>
       wanted(run).some(({ bucket, address }) => {
         const owner = address && recordedOwner(run.before.buckets.get(address));
@@ -154,7 +154,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "a claim and a core resource, or claims with different stack ids, request the same name": {
-    error: /\[BucketAlreadyExists\] .*another owner/,
+    error: /\[BucketAlreadyExists\] .*(another owner|an earlier deployment of this stack)/,
     applies: (run) =>
       [...wanted(run), ...keptNames(run)].some(
         ({ bucket, address }) =>
@@ -188,7 +188,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "a revert keeps an explicit name that another resource requests again": {
-    error: /\[DuplicateName\] (bucketName|name) /,
+    error: /\[DuplicateName\] (bucketName|name|existingBucketId) /,
     applies: (run) =>
       [
         ...keptNames(run).map(({ bucket }) => bucket.bucket),

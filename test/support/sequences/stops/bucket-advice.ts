@@ -260,6 +260,13 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
+    says: /To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain"/,
+    follow: (user) =>
+      changeSubject(user, (bucket) => {
+        Object.assign(bucket, { takesFrom: undefined, policy: "Retain" });
+      }),
+  },
+  {
     says: /(?:[cC]hoose|[uU]se|[sS]et|Give one of them) another (?:name|bucketName)/,
     follow: (user) =>
       changeSubject(user, (bucket, program) => {
