@@ -35,6 +35,12 @@ export interface RequestStack {
   readonly driverNamespace: string;
 }
 
+/** Another driver than the fake, and the parameters of its class. */
+interface Backend {
+  readonly endpoint: string;
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
 const accessSecretName = "web-creds";
 
 /**
@@ -65,10 +71,16 @@ export class World202007 {
   }
 
   /** A stack in new namespaces: a bucket request with policy Delete, and an access. */
-  async stack(): Promise<RequestStack> {
+  async stack(
+    backend: Backend = { endpoint: this.driver.fake.endpoint, parameters: { tier: "gold" } },
+  ): Promise<RequestStack> {
     const namespace = await newNamespace(this.cluster);
     const driverNamespace = await newNamespace(this.cluster);
-    return { namespace, driverNamespace, stack: new SmallStack(this.#program(namespace, driverNamespace)) };
+    return {
+      namespace,
+      driverNamespace,
+      stack: new SmallStack(this.#program(namespace, driverNamespace, backend)),
+    };
   }
 
   /**
@@ -134,10 +146,14 @@ export class World202007 {
     return found.map(({ metadata }) => `${kind} ${metadata.name}`);
   }
 
-  #program(namespace: string, driverNamespace: string): readonly ProgramResource[] {
+  #program(
+    namespace: string,
+    driverNamespace: string,
+    { endpoint, parameters }: Backend,
+  ): readonly ProgramResource[] {
     const kubernetes = { kubeconfig: fs.readFileSync(this.api.kubeconfig, "utf8"), stackId };
     const provisioner = `${driverNamespace}/rgw.example.com`;
-    const driver = controllerReference(this.driver.fake.endpoint, { driverName: provisioner });
+    const driver = controllerReference(endpoint, { driverName: provisioner });
     const common = { kubernetes, owner, model: model202007 };
     const bucketName = bucketNameOf({ namespace, name: "photos" });
     const accessName = accessNameOf({ namespace, name: "web" });
@@ -188,7 +204,7 @@ export class World202007 {
             releasePolicy: "Delete",
             anonymousAccessMode: "private",
             additionalPermittedNamespaces: [],
-            parameters: { tier: "gold" },
+            parameters,
           },
           provisioner,
         }),
@@ -203,7 +219,7 @@ export class World202007 {
           protocol: "S3",
           anonymousAccess: "private",
           bucketClassName: "gold",
-          parameters: { tier: "gold" },
+          parameters,
           deletionPolicy: "Delete",
           objects: {
             ...common,
