@@ -155,9 +155,7 @@ async function deleteOrRetain(
     return byPolicy;
   }
   const secrets = await objects.lifecycle?.driverSecrets("delete");
-  // With cosi-2020-07, a class can supply the store's credentials, which are sent with the delete call. The driver may
-  // then have no credentials of its own to identify the store with, so `matchRespondingStore` is skipped.
-  const store = Object.keys(secrets ?? {}).length > 0 ? undefined : await matchRespondingStore(ctx, outputs);
+  const store = await matchRespondingStore(ctx, outputs);
   const decision = decideDeletion({ ...facts, store });
   if (decision.action === "reject") throw storeMovingError(outputs);
   if (decision.reason === "copy") await retain(ctx, outputs, objects);

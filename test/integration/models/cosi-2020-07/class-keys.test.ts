@@ -22,7 +22,7 @@ describe("a class that supplies the store's keys (proposal of 2020-07-08)", func
     await fixture.stop();
   });
 
-  it("deletes its bucket although the driver's own keys cannot identify the store [DATA-011]", async () => {
+  it("deletes its bucket although the store rejects the driver's own keys [DATA-011]", async () => {
     const { socket } = await fixture.startDriver({
       S3_DRIVER_NAME: "rgw.example.com",
       AWS_ACCESS_KEY_ID: "AKNOBODY",
