@@ -40,6 +40,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
 
   async apps(release, fixtures) {
     const sandbox = await startSandbox(release, "apps", "minio");
+    await moveBucket(sandbox);
     await query(sandbox.databases.server, "CREATE ROLE certified LOGIN SUPERUSER");
     const otherStack = await startS3Driver(release, sandbox.store.environment);
     await otherStack.create("taken");
@@ -170,6 +171,18 @@ async function createClasses(
     driverName,
     authenticationType: "Key",
   });
+}
+
+/** Creates the bucket "moved" in another store, and accepts a copy without its ownership record in the sandbox's. */
+async function moveBucket({ stack, store }: Sandbox): Promise<void> {
+  const update = { UPDATE: "0" };
+  const former = await ObjectStore.start("minio");
+  await stack.up({ ...update, ...former.environment, ...former.programEnvironment });
+  await former.stop();
+  await store.s3.createBucket({ Bucket: "moved" });
+  const output = await stack.fail(["up", "--yes", "--skip-preview"], update);
+  const [, accepted = assert.fail(output)] = /PULUMI_COSI_ACCEPT_STORE=([\w,]+)/.exec(output) ?? [];
+  await stack.up({ ...update, PULUMI_COSI_ACCEPT_STORE: accepted });
 }
 
 /** Creates what the program adopts: two buckets, a database, a Secret, and a claim as Rook writes it. */

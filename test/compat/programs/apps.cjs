@@ -1,5 +1,6 @@
 // The App components with a driver, and the Deployments that use them.
-// Recorded in two updates: the second replaces keys that have an overlap, and removes a retained bucket.
+// Update 0 moves one bucket from another store, and update 1 creates the rest. The last update replaces keys and a
+// bucket, renames a Secret, and removes a retained bucket.
 const { env } = require("node:process");
 const k8s = require("@pulumi/kubernetes");
 const cosi = require("pulumi-cosi");
@@ -56,7 +57,13 @@ function keys() {
     rotation: { trigger: "first" },
   });
   deploy("thumbnailer", thumbnailer);
-  new cosi.AppBucketAccess("viewer", { bucket: photos, namespace: "stores", accessMode: "ro" });
+  new cosi.AppBucketAccess("viewer", {
+    bucket: photos,
+    namespace: "stores",
+    accessMode: "ro",
+    // The Secret's annotation goes on listing an entry that the program no longer defines.
+    secretKeys: { S3_ENDPOINT_URL: "endpointUrl", ...(isFirstUpdate ? { BUCKET_PREFIX: "bucketName" } : {}) },
+  });
 }
 
 function role() {
@@ -87,8 +94,8 @@ function plainS3() {
     settings: { lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 7 }] },
     existingAccount: {
       accountId: "plain",
-      accessKeyId: env.PLAIN_ACCESS_KEY_ID,
-      accessSecretKey: env.PLAIN_SECRET_ACCESS_KEY,
+      accessKeyId: isFirstUpdate ? "TESTFORMERKEY" : env.PLAIN_ACCESS_KEY_ID,
+      accessSecretKey: isFirstUpdate ? "test-former-secret" : env.PLAIN_SECRET_ACCESS_KEY,
       waitForPods: true,
     },
     rotation: { waitSeconds: 60 },
@@ -104,7 +111,7 @@ function waitingKeys() {
     bucket: reports,
     prefix: "daily/",
     allowBucketListing: true,
-    ...(isFirstUpdate ? {} : { allowDelete: false, deletePrefixes: ["locks/"] }),
+    ...(isFirstUpdate ? { secretName: "wide" } : { allowDelete: false, deletePrefixes: ["locks/"] }),
     rotation: { overlapHours: 24 },
   });
   deploy("orders", new cosi.AppDatabase("orders", { ...app, driver: postgres, rotation }));
@@ -212,14 +219,24 @@ function notifications() {
   });
 }
 
-keys();
-role();
-existingBuckets();
-plainS3();
-waitingKeys();
-recordedPolicies();
-typedPostgres();
-certifiedAdministrator();
-services();
-adoptedSecret();
-notifications();
+function replacedBucket() {
+  new cosi.Bucket("replaced", { driver, parameters: isFirstUpdate ? {} : { emptyOnDelete: "true" } });
+}
+
+const moved = new cosi.Bucket("moved", { driver, name: "moved" });
+if (env.UPDATE !== "0") {
+  // The access has not moved, so only the bucket's state tells `status` why the ownership record is missing.
+  new cosi.BucketAccess("moved", { bucket: moved });
+  keys();
+  role();
+  existingBuckets();
+  plainS3();
+  waitingKeys();
+  recordedPolicies();
+  typedPostgres();
+  certifiedAdministrator();
+  services();
+  adoptedSecret();
+  notifications();
+  replacedBucket();
+}

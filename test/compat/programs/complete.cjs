@@ -50,8 +50,17 @@ function plugin() {
   create("DeploymentAccess", { deployment });
 }
 
+function addLabel({ type, props, opts }) {
+  if (!type.startsWith("kubernetes:")) return undefined;
+  return { props: { ...props, metadata: { ...props.metadata, labels: { tier: "hot" } } }, opts };
+}
+
 function objectstorage(model, driver) {
-  const bucketClass = new model.BucketClass("gold", { driver, deletionPolicy });
+  const bucketClass = new model.BucketClass(
+    "gold",
+    { driver, deletionPolicy },
+    { transformations: [addLabel] },
+  );
   const bucketAccessClass = new model.BucketAccessClass("keys", { driver, authenticationType: "Key" });
   const bucketClaim = new model.BucketClaim("images", {
     namespace,

@@ -1,4 +1,5 @@
-// Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create or grant.
+// Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create, grant or record
+// a policy.
 const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
@@ -22,6 +23,8 @@ for (const [name, rotation] of Object.entries({ "not-revoked": rotatedIn(2), "no
     rotation,
   });
 }
+
+new cosi.Bucket("unrecorded", { driver, deletionPolicy: update === 3 ? "Retain" : "Delete" });
 
 if (update === 3) {
   new cosi.Bucket("failed", { driver, deletionPolicy: "Delete" });
