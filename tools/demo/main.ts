@@ -85,7 +85,7 @@ async function main(): Promise<void> {
 
   const app = await openStack({ source: "" }, servers);
   const bucket = await showAppBucket(app, namespace.name, existing, servers);
-  if (options.claims) await showClaims(servers);
+  if (options.claims) await showClaims(`${namespace.name}-claims`, servers);
   if (options.keep) await waitForInterrupt(app, controlPlane, store);
 
   headline("Destroy everything");
@@ -158,16 +158,19 @@ async function showAppBucket(
   return second.bucket;
 }
 
-async function showClaims(servers: Servers): Promise<void> {
+async function showClaims(namespace: string, servers: Servers): Promise<void> {
   const { store, api } = servers;
   headline("The Kubernetes plugin is available: the same with COSI claims (examples/quickstart)");
   const stack = await openStack({ example: "quickstart" }, servers);
   await setEndpoint(stack, store);
-  stack.write(withStoreInputs(readFileSync(join(stack.folder, "index.ts"), "utf8"), store));
+  // Pulumi's Kubernetes plugin can take over an existing namespace, and `destroy` then deletes it. So the example's
+  // namespace gets a name that neither the user's cluster nor the README's program has.
+  const example = readFileSync(join(stack.folder, "index.ts"), "utf8");
+  stack.write(withStoreInputs(example.replace('{ name: "shop" }', `{ name: "${namespace}" }`), store));
   await cli.pulumi(stack, "up");
   for (const kind of options.verbose ? cosiKinds : ["bucketclaims"])
     printTable(kind, await api.table(`${group}/${kind}`));
-  const workload = Workload.fromBucketInfo(await api.secretData("shop", "photos-creds"));
+  const workload = Workload.fromBucketInfo(await api.secretData(namespace, "photos-creds"));
   await useBucket(workload, servers);
   // Without emptyOnDelete, the driver only deletes empty buckets.
   await workload.delete(objectKey);
