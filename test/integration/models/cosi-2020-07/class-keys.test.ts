@@ -33,7 +33,7 @@ describe("a class that supplies the store's keys (proposal of 2020-07-08)", func
       metadata: { namespace, name: "admin" },
       stringData: { AccessKeyId: fixture.store.accessKeyId, SecretKey: fixture.store.secretAccessKey },
     });
-    const { stack } = await world.stack({
+    const { stack } = await world.stackOn({
       endpoint: `unix://${socket}`,
       parameters: { [secretNameParameter]: "admin", [secretNamespaceParameter]: namespace },
     });

@@ -35,7 +35,7 @@ export interface RequestStack {
   readonly driverNamespace: string;
 }
 
-/** Another driver than the fake, and the parameters of its class. */
+/** A driver, and the parameters of its class. */
 interface Backend {
   readonly endpoint: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -71,9 +71,12 @@ export class World202007 {
   }
 
   /** A stack in new namespaces: a bucket request with policy Delete, and an access. */
-  async stack(
-    backend: Backend = { endpoint: this.driver.fake.endpoint, parameters: { tier: "gold" } },
-  ): Promise<RequestStack> {
+  stack(): Promise<RequestStack> {
+    return this.stackOn({ endpoint: this.driver.fake.endpoint, parameters: { tier: "gold" } });
+  }
+
+  /** The same stack with another driver. */
+  async stackOn(backend: Backend): Promise<RequestStack> {
     const namespace = await newNamespace(this.cluster);
     const driverNamespace = await newNamespace(this.cluster);
     return {
