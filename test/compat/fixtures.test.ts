@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { fieldAt } from "../../provider/kubernetes/fields";
+import { readRecord } from "../../provider/util/values";
 import { Fixtures } from "./support/fixtures";
 import { waitingKeys } from "./support/waiting-keys";
 
@@ -202,5 +203,56 @@ describe("the fixtures of release 0.7.0", () => {
     const annotations = fieldAt(apps.cluster["/registry/secrets/shop/legacy"], "metadata", "annotations");
     for (const name of ["key-written-at", "own-keys-since"])
       assert.match(String(fieldAt(annotations, `pulumi-cosi/${name}`)), /^\d{4}-.*Z$/, name);
+  });
+});
+
+describe("the fixtures of release 0.8.0", () => {
+  const fixtures = new Fixtures("0.8.0");
+  const apps = fixtures.read("apps");
+  const outputs = (end: string, { state } = apps) =>
+    state.deployment.resources.find(({ urn }) => urn.endsWith(end))?.outputs;
+  const annotation = (secret: string, name: string) =>
+    fieldAt(apps.cluster[`/registry/secrets/${secret}`], "metadata", "annotations", `pulumi-cosi/${name}`);
+
+  it("include the former name of a renamed Secret", () => {
+    assert.equal(outputs(":Secret::narrowed")?.["__formerSecrets"], "shop/wide");
+    assert.equal(annotation("shop/narrowed", "former-secrets"), "shop/wide");
+  });
+
+  it("include the former name of a replaced bucket, which is retained", () => {
+    const bucket = outputs(":Bucket::replaced");
+    const retained = Object.keys(apps.store.buckets).filter(
+      (name) => name.includes("replaced") && name !== bucket?.["bucketId"],
+    );
+    assert.equal(retained.length, 1);
+    assert.deepEqual(Object.values(readRecord(bucket?.["__formerNames"])), retained);
+  });
+
+  it("include the time at which an existing account's key replaced another", () => {
+    assert.match(String(outputs(":BucketAccess::hosted")?.["__adoptedAt"]), /^\d{4}-.*Z$/);
+  });
+
+  it("include the custom entries of a Secret, present and former", () => {
+    assert.equal(outputs(":Secret::viewer")?.["__customEntries"], "S3_ENDPOINT_URL");
+    assert.equal(annotation("stores/viewer", "custom-entries"), "BUCKET_PREFIX,S3_ENDPOINT_URL");
+    assert.equal(outputs(":Secret::photos")?.["__customEntries"], "none");
+    assert.equal(annotation("shop/photos", "custom-entries"), "none");
+  });
+
+  it("include a bucket that has moved without its ownership record", () => {
+    assert.equal(outputs(":Bucket::moved")?.["__isCopy"], true);
+    assert.deepEqual(apps.store.buckets["moved"], []);
+  });
+
+  it("include a change to Retain that the store has not recorded", () => {
+    const interrupted = fixtures.read("interrupted");
+    assert.equal(outputs(":Bucket::unrecorded", interrupted)?.["__policyUnrecorded"], true);
+    assert.ok(interrupted.expected.preview.some((step) => /^update .*:Bucket::unrecorded$/.test(step)));
+  });
+
+  it("include a label from a transformation", () => {
+    const bucketClass =
+      fixtures.read("complete").cluster["/registry/objectstorage.k8s.io/bucketclasses/gold"];
+    assert.equal(bucketClass?.metadata.labels?.["tier"], "hot");
   });
 });
