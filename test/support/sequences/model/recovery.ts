@@ -187,7 +187,8 @@ function declaredHazards({ stack, command, stateAfter }: Run, address: Address):
 /** True if the revert, or an earlier attempt at it, advises setting `name` or `bucketName` to the name of this bucket. */
 function adviceNamesBucket(run: Run, address: Address): boolean {
   const [, bucket] = partsOf(address);
-  return [run, ...(run.reverts?.failed ?? [])].some(({ result }) =>
+  const attempts = run.reverts?.failed.filter(({ reverts }) => reverts !== undefined) ?? [];
+  return [run, ...attempts].some(({ result }) =>
     ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`)),
   );
 }
