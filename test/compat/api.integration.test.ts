@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
 import { describeApi } from "./api/describe-api";
+import { readReleasedApi } from "./api/released";
 import { breakingChanges, parseReport, type Report } from "./api/report";
 import { Checkout } from "./support/checkout";
 import { Fixtures } from "./support/fixtures";
@@ -15,7 +15,7 @@ describe("the public API", function () {
 
   for (const fixtures of Fixtures.all()) {
     it(`has no breaking change since release ${fixtures.version}`, () => {
-      const released = parseReport(fs.readFileSync(fixtures.apiReport, "utf8"));
+      const released = parseReport(readReleasedApi(fixtures.version));
       assert.deepEqual(breakingChanges(released, current), []);
     });
   }

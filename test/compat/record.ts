@@ -12,6 +12,7 @@ import { startFaultProxy } from "../drivers/s3/support/fault-proxy";
 import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../support/models/objectbucket/rook-claim";
 import { query } from "../support/drivers/postgres-query";
 import { describeApi } from "./api/describe-api";
+import { writeReleasedApi } from "./api/released";
 import { formatReport } from "./api/report";
 import { Checkout } from "./support/checkout";
 import { DatabaseServer } from "./support/database-server";
@@ -109,8 +110,8 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
   },
 
   async api(release, fixtures) {
-    fs.writeFileSync(
-      fixtures.apiReport,
+    writeReleasedApi(
+      fixtures.version,
       formatReport(await describeApi(release, fixtures.providers(), { compact: true })),
     );
   },

@@ -31,11 +31,9 @@ const compareVersions = (a: string, b: string): number => a.localeCompare(b, "en
 /** The recordings of one release. They are compressed, which also keeps a search-and-replace from changing them. */
 export class Fixtures {
   readonly folder: string;
-  readonly apiReport: string;
 
   constructor(readonly version: string) {
     this.folder = path.join(root, version);
-    this.apiReport = path.join(this.folder, "api.tsv");
   }
 
   /** Oldest first. */
