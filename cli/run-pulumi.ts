@@ -21,15 +21,20 @@ const passphrases = new WeakMap<Terminal["environment"], string>();
  * Runs the `pulumi` CLI in the working directory. Messages omit the arguments, which may contain secrets.
  * If the stack needs a passphrase that no variable has, it asks the user, and keeps the answer for later calls.
  *
+ * @param ownVariables Set for this command only.
  * @throws InterruptedError
  * @throws InputError if the CLI cannot be started.
  */
-export async function runPulumi(args: readonly string[], terminal: PulumiTerminal): Promise<PulumiResult> {
+export async function runPulumi(
+  args: readonly string[],
+  terminal: PulumiTerminal,
+  ownVariables: Readonly<Record<string, string>> = {},
+): Promise<PulumiResult> {
   const { environment, askSecret, interrupt } = terminal;
   for (;;) {
     const typed = passphrases.get(environment);
     const variables = typed === undefined ? environment : { ...environment, PULUMI_CONFIG_PASSPHRASE: typed };
-    const result = await runOnce(args, { ...terminal, environment: variables });
+    const result = await runOnce(args, { ...terminal, environment: { ...variables, ...ownVariables } });
     const refusal = typed === undefined ? "passphrase must be set" : "incorrect passphrase";
     if (result.ok || askSecret === undefined || !(result.problem + result.stdout).includes(refusal))
       return result;

@@ -92,6 +92,8 @@ export async function runPreview(args: readonly string[], terminal: PulumiTermin
   const result = await runPulumi(
     ["preview", "--json", "--show-replacement-steps", "--show-sames", ...args],
     terminal,
+    // The CLI serializes every checkpoint of a preview, and discards it. An update must never get this variable.
+    { PULUMI_SKIP_CHECKPOINTS: "true" },
   );
   if (result.ok) return result.stdout;
   // With --json, errors are in the document. readPreview throws them.

@@ -4,6 +4,7 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { interruptText, runCommandLine } from "../../../cli/commands";
 import { runPreview } from "../../../cli/review/command";
+import { runPulumi } from "../../../cli/run-pulumi";
 
 describe("the preview that a review runs itself", () => {
   let folder: string;
@@ -26,6 +27,13 @@ describe("the preview that a review runs itself", () => {
     for (const option of ["--json", "--show-replacement-steps", "--show-sames", "--stack"]) {
       assert.ok(args.includes(option), written);
     }
+  });
+
+  it("skips checkpoints in that preview, and in no later command", async () => {
+    fs.writeFileSync(path.join(folder, "pulumi"), '#!/bin/sh\necho "${PULUMI_SKIP_CHECKPOINTS-unset}"\n');
+    const terminal = { environment: { PATH: folder }, interrupt: new AbortController().signal };
+    assert.equal(await runPreview([], terminal), "true\n");
+    assert.equal((await runPulumi(["stack", "export"], terminal)).stdout, "unset\n");
   });
 
   it("reports Pulumi's error output if the JSON has no failure reason", async () => {
