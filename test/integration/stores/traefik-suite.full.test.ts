@@ -22,6 +22,10 @@ describe("the store suite behind Traefik", function () {
     return skipIfUnavailable(this, "traefik", provideTool("traefik"));
   });
 
+  it("includes the driver's tests", () => {
+    assert.ok(suite.includes("test/integration/stores/driver.test.ts"), `Selected: ${suite.join(", ")}`);
+  });
+
   for (const file of suite) {
     it(`passes ${file}`, async () => {
       const mocha = join(root, "node_modules/mocha/bin/mocha.js");
