@@ -81,6 +81,19 @@ function decideByStore({ store, deletesFirst = false }: DeletionFacts): Deletion
   return { action: "delete", reason: "policy" };
 }
 
+/** Only this module can create a permit, and the function that sends a delete requires one. So no delete skips the decision. */
+const permit = Symbol("delete");
+export type DeletePermit = typeof permit;
+
+/** The final decision, after the store has been asked. It has a permit only if the data is to be deleted. */
+export function permitDeletion(
+  facts: DeletionFacts,
+  store: StoreMatch | undefined,
+): DeletionDecision & { readonly permit?: DeletePermit } {
+  const decision = decideDeletion({ ...facts, store });
+  return decision.action === "delete" ? { ...decision, permit } : decision;
+}
+
 /** The stored properties that the decision depends on, in any form in which a state or a preview has them. */
 export type StoredProperties = Readonly<
   Partial<

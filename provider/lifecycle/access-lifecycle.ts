@@ -303,7 +303,10 @@ export class AccessLifecycle {
     const abandoned = await this.hooks.release(account);
     if (abandoned !== undefined) {
       // The access stays protected until its bucket is deleted, so that a failed delete is retried.
-      return { ...abandoned, release: () => abandoned.release().then(() => this.#finalizers.remove()) };
+      return {
+        ...abandoned,
+        release: (data) => abandoned.release(data).then(() => this.#finalizers.remove()),
+      };
     }
     if (account.isLast) await this.#finalizers.remove();
     // Last, so that a run that resumes before this point knows about the revoke.

@@ -168,8 +168,10 @@ export interface AbandonedBucket {
   bucketInfo: BucketInfo | null;
   /** Store credentials for the driver. */
   secrets: Record<string, string>;
-  /** Releases the objects. Call it after the driver has deleted the bucket. */
-  release(): Promise<void>;
+  /** The facts that the Kubernetes object records. */
+  facts: DeletionFacts;
+  /** Releases the objects. Call it after the bucket has been deleted or retained. */
+  release(data: "deleted" | "retained"): Promise<void>;
 }
 
 export interface RequestedAccount {

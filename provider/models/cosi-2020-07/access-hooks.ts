@@ -217,8 +217,8 @@ export class RequestedAccessHooks implements AccessHooks {
       const waits = bucket.deletionTimestamp !== undefined && bucket.isProtected;
       if (!waits || bucket.uid !== uid || usersOf(bucket).length > 0) return undefined;
       // The stack that created the bucket has written its own decision to the object.
-      const deletes = deletesData({ state: bucket.releasePolicy, adopted: bucket.request === undefined });
-      if (!deletes || bucket.phase === "Deleted") {
+      const facts = { state: bucket.releasePolicy, adopted: bucket.request === undefined };
+      if (!deletesData(facts) || bucket.phase === "Deleted") {
         if (bucket.phase !== "Deleted") {
           this.ctx.log.warn(
             this.kinds.bucket.kind,
@@ -241,20 +241,32 @@ export class RequestedAccessHooks implements AccessHooks {
         message: "the last access was removed; the bucket is being deleted",
       };
       await client.patchStatus(this.kinds.bucket, { name }, status, resourceVersion);
-      return bucket;
+      return { ...bucket, facts };
     });
     if (abandoned === undefined) {
       await releaseIfUnbound(client, this.kinds, name);
       return undefined;
     }
-    const { bucketName: bucketId, protocol, parameters } = abandoned;
+    const { bucketName: bucketId, protocol, parameters, facts } = abandoned;
     if (protocol === undefined) return undefined;
     const secrets = await provisionerSecrets(this.ctx, client, [
       { parameters, bucketName: name, namespace: namespaceOfRequest(abandoned) },
     ]);
     const bucketInfo = bucketInfoOf(abandoned);
-    const release = () => this.#releaseBucket(name, uid);
-    return { name, release, bucketId, protocol: protocolOf(protocol), parameters, bucketInfo, secrets };
+    const release: AbandonedBucket["release"] = (data) =>
+      data === "deleted"
+        ? this.#releaseBucket(name, uid)
+        : removeFinalizerIfUnbound(client, this.kinds, name, uid);
+    return {
+      name,
+      facts,
+      release,
+      bucketId,
+      protocol: protocolOf(protocol),
+      parameters,
+      bucketInfo,
+      secrets,
+    };
   }
 
   /** Removes the record of a pending grant that was never sent. Returns false if it remains. */

@@ -14,7 +14,7 @@ import type { Observations } from "../../keys/facts";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
 import { identifyAccess } from "../../run/resource-id";
-import { deleteAtDriver } from "../bucket/calls";
+import { finishPostponedDelete } from "../bucket/postponed-delete";
 import { accessLifecycle } from "../model-registry";
 import { issuedFields, type KnownAccount } from "./account";
 import { observeAdoptedKey } from "./adopted-key";
@@ -152,13 +152,7 @@ async function releaseUnusedObjects(ctx: RunContext, outputs: AccessOutputs): Pr
 export async function releaseObjects(ctx: RunContext, inputs: CheckedInputs, key: AccountKey): Promise<void> {
   const lifecycle = lifecycleOf(ctx, inputs);
   const bucket = await lifecycle?.revoked(key);
-  if (bucket === undefined) return;
-  const { name, bucketId, protocol, parameters, bucketInfo, secrets } = bucket;
-  const request = { bucketId, protocol, context: parameters, bucketInfo, secrets };
-  await deleteAtDriver(ctx, inputs.driver, bucketId, request, {
-    subject: `bucket ${bucketId} of Bucket ${name}`,
-  });
-  await bucket.release();
+  if (bucket !== undefined) await finishPostponedDelete(ctx, inputs.driver, bucket);
 }
 
 /** Finds and revokes the account of a grant whose outcome is unknown. */

@@ -10,6 +10,7 @@ import { effectiveParameters } from "../../contracts/extension/database-settings
 import { withoutOverridden } from "../../contracts/extension/declared";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
+import type { DeletePermit } from "../../deletion/decision";
 import {
   hasCode,
   isAlreadyExists,
@@ -17,7 +18,6 @@ import {
   provesNothingCreated,
   succeededEarlier,
 } from "../../driver/call/outcome";
-import type { DriverReference } from "../../driver/reference";
 import { hasAccount } from "../../lifecycle/bucket-account";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
@@ -295,12 +295,13 @@ async function recoverByName(
 
 /** Deletes the bucket. A missing bucket counts as deleted. */
 export async function deleteBucket(
+  permit: DeletePermit,
   ctx: RunContext,
   outputs: BucketOutputs,
   { bucketId, issued }: RecoveredBucket,
   { secrets, retrying }: CallOptions = {},
 ): Promise<void> {
-  const { name, parameters: context = {}, bucketInfo, driver, deleteTimeoutSeconds } = outputs;
+  const { name, parameters: context = {}, bucketInfo, deleteTimeoutSeconds } = outputs;
   const terms = select(outputs, ["protocol", "accessMode"]);
   const request = { bucketId, context, bucketInfo, issued, secrets, ...terms };
   const { subject, advice } = targetOf(ctx, outputs, bucketId);
@@ -312,7 +313,7 @@ export async function deleteBucket(
     inProgressTimeoutSeconds: deleteTimeoutSeconds,
   };
   await withBucketMirror(ctx, { ...outputs, bucketId }, () =>
-    deleteAtDriver(ctx, driver, name, request, target, outputs),
+    deleteAtDriver(permit, ctx, outputs, request, target),
   );
   ctx.buckets.forget(ownedBucket(outputs, bucketId));
 }
@@ -320,16 +321,13 @@ export async function deleteBucket(
 /**
  * Sends `DriverDeleteBucket`, or the delete call of another contract. It takes a request instead of the bucket's state,
  * because the delete of a bucket's last access also calls it, and does not have that state.
- *
- * @param name The name used in messages.
  */
 export async function deleteAtDriver(
+  _permit: DeletePermit,
   ctx: RunContext,
-  driver: DriverReference,
-  name: string,
+  { driver, name, plainEndpoint = false }: Pick<BucketOutputs, "driver" | "name" | "plainEndpoint">,
   request: DeleteBucketRequest,
   options: Omit<CallTarget, "bucket" | "driverName">,
-  { plainEndpoint = false }: Pick<BucketOutputs, "plainEndpoint"> = {},
 ): Promise<void> {
   const { object } = contractTerms(driver);
   const target = { ...options, bucket: request.bucketId, driverName: driverNameOf(ctx, driver) };

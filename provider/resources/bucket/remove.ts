@@ -4,7 +4,13 @@
 import { status } from "@grpc/grpc-js";
 import type { Presence } from "../../contracts/metadata";
 import { contractTerms, propertyName } from "../../contracts/registry";
-import { decideDeletion, type DeletionDecision, type DeletionFacts } from "../../deletion/decision";
+import {
+  decideDeletion,
+  permitDeletion,
+  type DeletePermit,
+  type DeletionDecision,
+  type DeletionFacts,
+} from "../../deletion/decision";
 import { gatherFacts } from "../../deletion/facts";
 import { hasCode, outcomeIsUnknown } from "../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../lifecycle/bucket-account";
@@ -29,6 +35,7 @@ import { byOption, dataProtectedMessage } from "./plan-errors";
 import { recordPolicy } from "./recorded-policy";
 import {
   matchRespondingStore,
+  reportNoRecord,
   storeMovingError,
   warnOfBothCopies,
   warnOfPossibleOriginal,
@@ -156,18 +163,18 @@ async function deleteOrRetain(
   }
   const secrets = await objects.lifecycle?.driverSecrets("delete");
   const store = await matchRespondingStore(ctx, outputs);
-  const decision = decideDeletion({ ...facts, store });
+  const decision = permitDeletion(facts, store);
   if (decision.action === "reject") throw storeMovingError(outputs);
   if (decision.reason === "copy") await retain(ctx, outputs, objects);
-  if (decision.action === "retain") return decision;
-  const isDeleted = await deleteInBackend(ctx, outputs, objects.lifecycle, secrets);
-  if (isDeleted && (store === "otherAddress" || store === "leftoverRecord"))
-    warnOfPossibleOriginal(ctx, outputs);
+  if (decision.permit === undefined) return decision;
+  const isDeleted = await deleteInBackend(decision.permit, ctx, outputs, objects.lifecycle, secrets);
+  if (isDeleted) warnOfPossibleOriginal(ctx, outputs, store);
   return decision;
 }
 
 /** @returns False if no delete was sent, because the bucket was never created or another resource uses it. */
 async function deleteInBackend(
+  permit: DeletePermit,
   ctx: RunContext,
   outputs: BucketOutputs,
   lifecycle: BucketLifecycle | undefined,
@@ -188,7 +195,7 @@ async function deleteInBackend(
     return false;
   }
   await syncEmptyOnDelete(ctx, outputs, bucket.bucketId);
-  await deleteBucket(ctx, outputs, bucket, { secrets, retrying });
+  await deleteBucket(permit, ctx, outputs, bucket, { secrets, retrying });
   return true;
 }
 
@@ -243,16 +250,13 @@ function reportRetained(
   reason: Extract<DeletionDecision, { action: "retain" }>["reason"],
   presence: Presence | undefined,
 ): void {
-  const { name, driver, bucketId, bucketMissing } = outputs;
+  const { driver, bucketId, bucketMissing } = outputs;
   // The "Retained" message is left out if the store no longer has the bucket. If this delete has not found out whether
   // the bucket exists, the result of the last refresh is used.
   const isLost =
     presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing";
   if (reason === "copy") warnOfBothCopies(ctx, outputs);
-  else if (reason === "noRecord")
-    ctx.log.info(
-      `Did not delete ${dataNoun(driver)} ${bucketId ?? name}: the accepted store has no record of it.`,
-    );
+  else if (reason === "noRecord") reportNoRecord(ctx, outputs);
   else if (reason !== "inUse" && bucketId !== null && !isLost) {
     const why = retentionReason(reason, policyInput(outputs));
     ctx.log.info(

@@ -10,6 +10,9 @@ import { askStore } from "../store/store-presence";
 import type { BucketOutputs } from "./state";
 import { dataNoun, describeBothStores } from "./store-name";
 
+/** A postponed delete knows only this much of its bucket. */
+type NamedBucket = Pick<BucketOutputs, "driver" | "name" | "bucketId" | "plainEndpoint">;
+
 /**
  * Asks the driver which store it reaches now, and compares that store with the one in the state. Comparing the Driver's
  * inputs is not enough, because the address can come from an environment variable. Call it in the guard's scope of a
@@ -20,7 +23,7 @@ import { dataNoun, describeBothStores } from "./store-name";
  */
 export async function matchRespondingStore(
   ctx: RunContext,
-  bucket: BucketOutputs,
+  bucket: NamedBucket,
 ): Promise<StoreMatch | undefined> {
   const scope = storeScope.getStore();
   if (scope?.expected === undefined || scope.isGone === true) return undefined;
@@ -28,7 +31,8 @@ export async function matchRespondingStore(
   // At another address, also ask whether the data exists there. An ownership record can outlive its data, as the role
   // of a dropped database does. The match is then `leftoverRecord`, which lets a replacement proceed. Otherwise the
   // user would be told to finish the move first, which no update can do without the data.
-  const match = matchStore(scope);
+  // The scope of an access may already say whether its account exists, which says nothing about the data.
+  const match = matchStore({ ...scope, presence: "unknown" });
   if (match === "otherAddress" || match === "copy") await askStore(ctx, bucket, scope, "bucket");
   return matchStore(scope);
 }
@@ -49,7 +53,7 @@ export function storeMovingError({ name, driver, __store: recorded = "" }: Bucke
  * Warns that a delete has reached a copy in another store, and has retained both the copy and the original. It names
  * both stores, because the resource leaves the state and no later run can report them.
  */
-export function warnOfBothCopies(ctx: RunContext, bucket: BucketOutputs): void {
+export function warnOfBothCopies(ctx: RunContext, bucket: NamedBucket): void {
   const { former, responding } = describeBothStores(bucket, ctx.drivers.current(bucket.driver));
   const text =
     `It was not deleted, because driver ${bucket.driver.driverName} reaches another store than the state records. ` +
@@ -59,11 +63,23 @@ export function warnOfBothCopies(ctx: RunContext, bucket: BucketOutputs): void {
   ctx.log.warn(dataNoun(bucket.driver), bucket.bucketId ?? bucket.name, withCode("WrongStore", text));
 }
 
+/** Reports that nothing was deleted in an accepted store that lacks the ownership record. */
+export function reportNoRecord(ctx: RunContext, { driver, name, bucketId }: NamedBucket): void {
+  ctx.log.info(
+    `Did not delete ${dataNoun(driver)} ${bucketId ?? name}: the accepted store has no record of it.`,
+  );
+}
+
 /**
  * Warns after a delete at another address than the state records. A cloned store reports the same ID as its original,
  * so the delete may have removed only the clone's bucket.
  */
-export function warnOfPossibleOriginal(ctx: RunContext, bucket: BucketOutputs): void {
+export function warnOfPossibleOriginal(
+  ctx: RunContext,
+  bucket: NamedBucket,
+  store: StoreMatch | undefined,
+): void {
+  if (store !== "otherAddress" && store !== "leftoverRecord") return;
   const { former } = describeBothStores(bucket, ctx.drivers.current(bucket.driver));
   const text =
     "the delete went to another address than the state records. If that was a copy, the store at " +
