@@ -1,5 +1,4 @@
 import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes/names";
-import { secretKind } from "../../provider/kubernetes/object";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { AppSecret, type AppSecretArgs } from "../../provider/resources/kubernetes/app-secret-resource";
@@ -8,7 +7,6 @@ import type { ComponentResource } from "../kubernetes/component-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { stackName } from "../kubernetes/installation";
 import { publishThrough, type Publish } from "../kubernetes/public-outputs";
-import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import { objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
 import { checksumOf, dataInputs, type SecretContent } from "../secrets/secret-content";
 import type { AppComponent } from "./app-workload";
@@ -50,7 +48,6 @@ export function appSecret(
     );
   });
   const name = objectNameInput(scope, "secretName", args.secretName ?? scope.logicalName);
-  warnOfUnmatched(scope, { ...args, namespace: scope.namespace }, secretKind);
   return (target, entries, ofDatabase) => {
     const secret = new AppSecret(
       scope.logicalName,

@@ -9,7 +9,6 @@ import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { publishThroughUrn } from "../kubernetes/public-outputs";
-import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import { validArgument, validateInput } from "../kubernetes/validation";
 import { bucketProtocol, type BucketProtocol, type BucketProtocolArgs } from "./bucket-protocol";
 import { createScope } from "./installation";
@@ -79,7 +78,6 @@ export class Bucket extends ComponentResource {
     const checked = validateInput<unknown, BucketProtocol>(scope, args.protocol, bucketProtocol);
     this.protocol = checked.apply(({ protocol }) => protocol);
     this.bucketId = checked.apply(({ fields }) => fields["bucketName"] ?? fields["containerName"] ?? "");
-    warnOfUnmatched(scope, args, scope.kinds.bucket);
     const object = new AdminBucket(
       name,
       {

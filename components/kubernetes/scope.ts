@@ -1,6 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
-import { secretKind } from "../../provider/kubernetes/object";
 import { namesProblem } from "../../provider/pulumi/inputs/arguments";
 import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
 import { kubernetesProviderOf } from "../../provider/pulumi/provider-cluster";
@@ -12,7 +11,6 @@ import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import { ignoredArguments } from "./ignored-changes";
 import type { ClusterArgs, Installations } from "./installation";
 import { userProvider } from "./providers";
-import { warnOfUnmatched } from "./transformed-metadata";
 import { InvalidArgumentError, validateNow } from "./validation";
 
 /** The argument of a module's `createScope`. */
@@ -42,9 +40,6 @@ export function componentScope(
   const provider = kubernetesProviderOf({ parent: component });
   // This can register resources, so it follows the validation.
   const shared = installations.of(named, selectCluster(named, args), args.mode ?? inheritedMode?.());
-  // In controller mode, secretLabels would add a second Secret.
-  if (ignorable.includes("secretLabels") && shared.mode === "direct")
-    warnOfUnmatched(named, args, secretKind);
   const isOwn = provider !== undefined && provider !== kubernetesProviderOf(select(opts ?? {}, ["parent"]));
   return {
     component,

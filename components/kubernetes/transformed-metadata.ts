@@ -6,22 +6,13 @@
  * name or namespace would replace the claim. Objects that dynamic resources write match no such transformation.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { secretKind, type KubernetesKind } from "../../provider/kubernetes/object";
-import { parentUrn } from "../../provider/pulumi/resource";
-import {
-  resourceWithUrn,
-  transformationsOf,
-  wrapTransformations,
-} from "../../provider/pulumi/sdk-workarounds";
+import { wrapTransformations } from "../../provider/pulumi/sdk-workarounds";
 import { withCode } from "../../provider/util/errors";
 import { split } from "../../provider/util/select";
 import { readRecord, sameValue } from "../../provider/util/values";
 import type { NamedComponent } from "./custom-resource";
-import { quoted } from "./validation";
 
 const maps = ["labels", "annotations"] as const;
-
-const secretArguments = { labels: "secretLabels", annotations: "secretAnnotations" };
 
 /**
  * Must be the first transformation of a custom resource.
@@ -115,54 +106,6 @@ function warnOfIgnored(named: NamedComponent, metadata: pulumi.Output<unknown>, 
         "annotations. The arguments name and namespace place the object, and changing them replaces it.",
     );
   });
-}
-
-/**
- * For an object that a dynamic resource writes. Warns if the component's transformations would add labels or annotations to
- * the same kind of `@pulumi/kubernetes`, and the arguments lack them. They are not applied, because an annotation that is
- * meant for the program's own Secrets can make a controller copy the key to other namespaces.
- */
-export function warnOfUnmatched(named: NamedComponent, args: object, kind: KubernetesKind): void {
-  const given = readRecord(args);
-  const metadata = transformedMetadata(named, kind, given["namespace"]);
-  for (const map of maps) {
-    const added = readRecord(metadata)[map];
-    if (Object.keys(readRecord(added)).length === 0) continue;
-    const argument = kind === secretKind ? secretArguments[map] : map;
-    pulumi.output({ added, set: given[argument] }).apply((known) => {
-      const wanted = Object.keys(definedIn(known.added));
-      // Annotations of this prefix are settings of @pulumi/kubernetes.
-      const missing = wanted.filter(
-        (key) => !(key in readRecord(known.set)) && !key.startsWith("pulumi.com/"),
-      );
-      if (missing.length === 0) return;
-      warn(
-        named,
-        `a transformation adds the ${map} ${quoted(missing)} to Kubernetes resources, but cannot reach this ` +
-          `${kind.kind}, which @pulumi/kubernetes does not write. Add them to the argument ${argument}.`,
-      );
-    });
-  }
-}
-
-/** Runs the component's transformations on a sample of the kind, which is never registered. */
-function transformedMetadata(
-  { component, logicalName: name }: NamedComponent,
-  { apiVersion, kind }: KubernetesKind,
-  namespace: unknown,
-): unknown {
-  const type = `kubernetes:${apiVersion === "v1" ? "core/v1" : apiVersion}:${kind}`;
-  let props: pulumi.Inputs = { apiVersion, kind, metadata: { name, namespace, labels: {}, annotations: {} } };
-  // Not the component itself, which a transformation may recognize and remember.
-  const resource = resourceWithUrn(parentUrn({ parent: component }) ?? "");
-  for (const transformation of transformationsOf(component)) {
-    try {
-      props = transformation({ resource, type, name, props, opts: { parent: component } })?.props ?? props;
-    } catch {
-      // It needs a field that the sample lacks.
-    }
-  }
-  return props["metadata"];
 }
 
 function warn({ component, logicalName }: NamedComponent, text: string): void {

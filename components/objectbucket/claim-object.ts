@@ -1,5 +1,4 @@
 import * as pulumi from "@pulumi/pulumi";
-import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import { provisionerOfDriver } from "../../provider/models/objectbucket/class-parameters";
@@ -9,7 +8,6 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
-import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import { objectNameInput, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
 import type { ClaimOptions } from "./claim-options";
@@ -55,7 +53,6 @@ export function declareClaim(
     "protectData",
     "reclaimPolicy",
   ]);
-  warnOfUnmatched(scope, args, objectBucketClaimKind);
   return new Claim(
     logicalName,
     {

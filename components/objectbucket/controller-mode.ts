@@ -17,7 +17,6 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
-import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import {
   objectNameInput,
   ProblemError,
@@ -180,7 +179,6 @@ function declareClaim(
     if (problem !== undefined) throw new ProblemError(`additionalConfig ${problem}`);
     return config ?? undefined;
   });
-  warnOfUnmatched(scope, args, objectBucketClaimKind);
   return new ControlledObjectBucketClaim(
     scope.logicalName,
     {

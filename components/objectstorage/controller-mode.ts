@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { classDigest } from "../../provider/resources/controller/class-digest";
 import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/resources/controller/resources";
@@ -18,7 +18,6 @@ import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import { direct } from "../kubernetes/public-outputs";
 import { replaceableKey } from "../kubernetes/replaceable";
-import { warnOfUnmatched } from "../kubernetes/transformed-metadata";
 import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { customEntries, dataInputs, s3Connection, withClientVariables } from "../secrets/secret-content";
 import { bucketNameOf, claimedBucketName, givenBucketName } from "../secrets/store-bucket-name";
@@ -52,7 +51,6 @@ export function controlledClaim(
             args.bucketClass?.className ?? objectNameInput(scope, "bucketClassName", args.bucketClassName),
         }
       : { existingBucketName: objectNameInput(scope, "existingBucketName", existing) };
-  warnOfUnmatched(scope, args, bucketClaimKind);
   return new ControlledBucketClaim(
     scope.logicalName,
     {
@@ -121,7 +119,6 @@ export function controlledAccess(
   const workloadSecretName = secretArguments.some((name) => args[name] !== undefined)
     ? objectNameInput(scope, "secretName", args.secretName ?? workloadName(credentialsSecretName))
     : undefined;
-  warnOfUnmatched(scope, args, bucketAccessKind);
   const access = new ControlledBucketAccess(
     scope.logicalName,
     {

@@ -303,11 +303,6 @@ export function wrapTransformations(
     if (index > 0) list[index] = (args) => (args.resource === resource ? wrap(own) : own)(args);
 }
 
-/** The transformations that apply to a resource and its children, in their order. */
-export function transformationsOf(resource: pulumi.Resource): readonly pulumi.ResourceTransformation[] {
-  return fieldsOf(resource).__transformations ?? [];
-}
-
 /**
  * Runs `check` once the constructor of `resource` has finished its transformations. The constructor sets `__name` next, so
  * an error at that point prevents the registration. If `__name` is already set, the error can only fail the program.

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { createHash } from "node:crypto";
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
 import { readRecord } from "../../../provider/util/values";
@@ -110,7 +112,7 @@ describe("a transformation of every kubernetes: resource", () => {
     assert.deepEqual((await claimWith((own) => ({ ...own, namespace }))).warnings, []);
   });
 
-  it("labels the objects of every model, or the warning names the argument", async () => {
+  it("labels the objects of every model", async () => {
     const { registered, warnings } = await transformed([spread], () => {
       for (const { what, create } of everyComponent(cosi)) create(what.toLowerCase().replace(".", "-"), {});
     });
@@ -118,26 +120,19 @@ describe("a transformation of every kubernetes: resource", () => {
     assert.ok(objects.length > 25);
     for (const { name, inputs } of objects)
       assert.deepEqual((inputs["metadata"] as Metadata).labels, { team: "shop" }, name);
-    assert.deepEqual(
-      warnings.map((line) => / (\S+): a transformation .* (\w+)\.$/.exec(line)?.slice(1).join(" ")).sort(),
-      [
-        "cosi20200708-bucket labels",
-        "cosi20200708-bucketaccessrequest secretLabels",
-        "deployment-deploymentaccess secretLabels",
-        "objectbucket-objectbucketclaim labels",
-        "objectstorage-bucketaccess secretLabels",
-      ],
-    );
+    assert.deepEqual(warnings, []);
   });
 
-  it("warns in controller mode and of an AppBucket's Secret, until the argument has the label", async () => {
-    const program = (labels: Record<string, string>) => () => {
-      const common = { namespace, mode: "controller", labels } as const;
+  it("sees only resources that are registered, in every model and mode", async () => {
+    const seen: string[] = [];
+    const { registered } = await transformed([], () => {
+      pulumi.runtime.registerStackTransformation(({ type, name }) => void seen.push(`${type} ${name}`));
+      for (const { what, create } of everyComponent(cosi)) create(what.toLowerCase().replace(".", "-"), {});
+      const common = { namespace, mode: "controller" } as const;
       const { BucketClaim, BucketAccess } = cosi.objectstorage;
       const bucketClaim = new BucketClaim("a", { ...common, bucketClassName: "gold", protocols: ["S3"] });
       new BucketAccess("b", {
         namespace,
-        labels,
         bucketClaim,
         bucketAccessClassName: "keys",
         credentialsSecretName: "b",
@@ -147,24 +142,25 @@ describe("a transformation of every kubernetes: resource", () => {
         storageClassName: "rook",
         generateBucketName: "c",
       });
-      new cosi.AppBucket("d", {
-        namespace,
-        driver: new cosi.Driver("store", { endpoint }),
-        secretLabels: labels,
+    });
+    const objects = (all: string[]) => all.filter((one) => one.startsWith("kubernetes:")).sort();
+    assert.ok(objects(seen).length > 25);
+    assert.deepEqual(objects(seen), objects(registered.map(({ type, name }) => `${type} ${name}`)));
+  });
+
+  it("adds a checksum and a Role for the program's own Secret, and not for an AppBucket's", async () => {
+    const { registered } = await transformed([], () => {
+      pulumi.runtime.registerStackTransformation(({ type, name, props, opts }) => {
+        if (type !== "kubernetes:core/v1:Secret") return undefined;
+        new k8s.rbac.v1.Role(name, { rules: [{ verbs: ["get"], resourceNames: [name] }] });
+        const checksum = pulumi
+          .output(props["stringData"] as object)
+          .apply((data) => createHash("sha256").update(JSON.stringify(data)).digest("hex"));
+        return { props: { ...props, metadata: { annotations: { checksum } } }, opts };
       });
-    };
-    const { warnings } = await transformed([spread], program({}));
-    assert.deepEqual(
-      warnings
-        .map((line) => /(\w+): a .* labels "team" .* this (\w+),.* (\w+)\.$/.exec(line)?.slice(1).join(" "))
-        .sort(),
-      [
-        "a BucketClaim labels",
-        "b BucketAccess labels",
-        "c ObjectBucketClaim labels",
-        "d Secret secretLabels",
-      ],
-    );
-    assert.deepEqual((await transformed([spread], program({ team: "shop" }))).warnings, []);
+      new k8s.core.v1.Secret("own", { stringData: { a: "b" } });
+      new cosi.AppBucket("photos", { namespace, driver: new cosi.Driver("store", { endpoint }) });
+    });
+    assert.equal(only(registered, "Role").name, "own");
   });
 });

@@ -94,8 +94,6 @@ describe("a program with ordinary Pulumi habits", function () {
     const preview = await stack.succeed(["preview", "--save-plan", plan], variables);
     assert.doesNotMatch(preview, /to replace/);
     assert.match(preview, /\[OptionIgnored] BucketClaim photos: .*metadata\.name is ignored/);
-    assert.match(preview, /\[OptionIgnored] ObjectBucketClaim films: .*"team".* argument labels/);
-    assert.doesNotMatch(preview, /secretLabels\./);
 
     await stack.succeed(["up", "--yes", "--skip-preview", "--plan", plan], variables);
     const after = await objects();
