@@ -66,6 +66,8 @@ export interface StoreConfig extends BackendConfig, ForwardingConfig {
   readonly profile?: string | undefined;
   /** The tokens that roles trust. @default no roles are granted */
   readonly oidc?: OidcSettings;
+  /** COSI's sidecar calls the driver. It repeats grants, and keeps the Secret of the first one. @default false */
+  readonly servesSidecar?: boolean;
 }
 
 /** Access key of the store's administrator. */
@@ -145,6 +147,7 @@ function readStoreConfig(env: Environment): StoreConfig {
     ...readBackendConfig(env),
     ...readOidc(env),
     ...readForwarding(env),
+    ...(choice(env, "S3_DRIVER_SIDECAR", ["true", "false"], "false") === "true" && { servesSidecar: true }),
   };
 }
 

@@ -24,7 +24,7 @@ import { type Tags, TAG, hasTags, lineageTag, originTag, ownerTag, requireOwner 
 import type { Trust } from "./trust";
 import { accountRoleName, accountUserName, isAccountName, isDriversUserName, isRoleName } from "./user-names";
 
-/** A granted account and its only valid key. */
+/** A granted account and its key. */
 export interface Grant {
   /** Name of the user. */
   readonly accountId: string;
@@ -56,11 +56,12 @@ export class Accounts {
     private readonly buckets: Buckets,
     private readonly lock: KeyedLock,
     private readonly driver: string,
+    private readonly servesSidecar: boolean,
   ) {}
 
   /**
    * Grants an account access to any existing bucket. A repeated call returns the same account with a new key and
-   * revokes the earlier keys, because a store returns a secret only once.
+   * revokes the earlier keys, because a store returns a secret only once. A sidecar's repeated call keeps them.
    *
    * @param parameters - already validated.
    * @param owner - recorded if known.
@@ -230,7 +231,10 @@ export class Accounts {
   ): Promise<AccessKey> {
     const { users } = this.backend;
     const account = await this.#ensureUser(user, record, owner, lineage);
-    const issueKey = () => users.issueKey(user, { ...permissionOf(bucket, parameters), ...account });
+    // This package's providers send an owner, and rely on a repeated grant to revoke the old key.
+    const keepsKeys = this.servesSidecar && owner === undefined;
+    const issueKey = () =>
+      users.issueKey(user, { ...permissionOf(bucket, parameters), ...account, keepsKeys });
     if (!account.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
     try {
       return await issueKey();

@@ -143,7 +143,7 @@ export interface UserStore {
   create(user: string, record: Tags): Promise<boolean>;
   /** Replaces the record of a user that has no access yet. */
   setRecord(user: string, record: Tags): Promise<void>;
-  /** Sets the user's permissions, creates a key and revokes all earlier keys. */
+  /** Sets the user's permissions, creates a key and revokes all earlier keys, except with `keepsKeys`. */
   issueKey(user: string, access: Access): Promise<AccessKey>;
   /** Replaces the permissions of a user and keeps its key. */
   setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void>;
@@ -221,6 +221,11 @@ export interface Access extends Permission {
   readonly record: Tags;
   /** This call created the user, so it has no earlier keys. */
   readonly isNew: boolean;
+  /**
+   * The caller may go on using an earlier key. The store returns that key if it can read the secret, and otherwise adds
+   * one. MinIO can do neither, and ignores this.
+   */
+  readonly keepsKeys?: boolean;
 }
 
 /** A new access key. */

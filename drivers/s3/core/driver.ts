@@ -30,6 +30,8 @@ export interface Driver {
   readonly endpoint: string;
   /** URL at which clients exchange a token for credentials. */
   readonly stsEndpoint: string;
+  /** See `StoreConfig.servesSidecar`. */
+  readonly servesSidecar: boolean;
   readonly buckets: Pick<
     Buckets,
     | "create"
@@ -81,7 +83,7 @@ export function createDriver(
   log: Log,
   recent = new RecentWrites(),
 ): Driver {
-  const { region } = config;
+  const { region, servesSidecar = false } = config;
   const isAmazon = config.s3Endpoint === undefined || isAtAmazon(config.s3Endpoint);
   const lock = new KeyedLock();
   const emptyings = new Emptyings(log);
@@ -93,7 +95,7 @@ export function createDriver(
     const connect = untilSuccess(async () => {
       const backend = guardedBackend(await selectBackend({ driver: name, config, store, lock, recent, log }));
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
-      const accounts = new Accounts(backend, buckets, lock, name);
+      const accounts = new Accounts(backend, buckets, lock, name, servesSidecar);
       return {
         backend,
         buckets,
@@ -107,6 +109,7 @@ export function createDriver(
       region,
       endpoint: config.clientEndpoint,
       stsEndpoint: isAmazon ? amazonStsUrl(region) : config.clientEndpoint,
+      servesSidecar,
       buckets: {
         create: async (...args) => (await connect()).buckets.create(...args),
         delete: async (...args) => (await connect()).buckets.delete(...args),

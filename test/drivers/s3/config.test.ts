@@ -156,6 +156,7 @@ describe("configuration of the S3 driver", () => {
     [{ S3_DRIVER_CLIENT_ENDPOINT: "https://u:p@store" }, "S3_DRIVER_CLIENT_ENDPOINT", /https:\/\//],
     [{ S3_DRIVER_S3_ENDPOINT: "https://store/path" }, "S3_DRIVER_S3_ENDPOINT", /https:\/\//],
     [{ S3_DRIVER_PATH_STYLE: "yes" }, "S3_DRIVER_PATH_STYLE", /"yes" is not one of true, false/],
+    [{ S3_DRIVER_SIDECAR: "1" }, "S3_DRIVER_SIDECAR", /"1" is not one of true, false/],
     [{ S3_DRIVER_LOG_LEVEL: "all" }, "S3_DRIVER_LOG_LEVEL", /one of error, info, debug/],
     [{ S3_DRIVER_SOCKET_MODE: "rw" }, "S3_DRIVER_SOCKET_MODE", /octal/],
     [{ S3_DRIVER_SOCKET_MODE: "0066" }, "S3_DRIVER_SOCKET_MODE", /octal/],

@@ -6,6 +6,7 @@ import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { refusal, type DriverClient } from "../../drivers/s3/support/driver-client";
+import { swapRights } from "../../support/stores/account-changes";
 import { FakeAws } from "../../support/stores/aws/fake-aws";
 import {
   allowed,
@@ -340,6 +341,72 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       await refusal(client.delete("theirs"), status.FAILED_PRECONDITION);
       await assertWorks(grant);
       assert.deepEqual(await inventory(admin), before);
+    });
+
+    describe("with S3_DRIVER_SIDECAR,", () => {
+      const bucket = "sidecar";
+      let beside: StoreDriver;
+      const grant = (account: string, parameters = {}, owner?: string) => {
+        aws?.stale.settle();
+        return beside.grant(bucket, account, parameters, owner);
+      };
+
+      before(async () => {
+        const env = { S3_DRIVER_SIDECAR: "true", S3_DRIVER_LOG_LEVEL: "debug" };
+        running.unshift((beside = await startStoreDriver(store, { env })));
+        await seeded(bucket);
+        await client.create("sidecar-other");
+      });
+
+      it("keeps the first key in a repeated grant, unless a user has one secret, and revokes every key", async () => {
+        const before = await inventory(admin);
+        const [first, second] = [await grant("ba-repeated"), await grant("ba-repeated")];
+        const keys = [first, second];
+        await assertWorks(second);
+        if (store.backend === "iam") {
+          const { details } = await refusal(grant("ba-repeated"), status.FAILED_PRECONDITION);
+          assert.match(details, /has 2 keys.* delete each key that is not in the access's Secret/);
+          await assertWorks(second);
+          await iamClient(store).deleteAccessKey({
+            UserName: second.accountId,
+            AccessKeyId: second.accessKeyId,
+          });
+          keys.push(await grant("ba-repeated"));
+        } else if (store.backend !== "minio") assert.deepEqual(second, first);
+        await (store.backend === "minio" ? assertDenied(first) : assertWorks(first));
+
+        await beside.client.revoke(bucket, first.accountId);
+        for (const key of keys) await assertDenied(key);
+        assert.deepEqual(await inventory(admin), before);
+        assert.deepEqual(beside.loggedSecrets(), []);
+      });
+
+      if (name === "garage" || name.startsWith("ceph")) {
+        it("grants the rights of the existing key again", async () => {
+          const first = await grant("ba-rights");
+          await swapRights(store, first, "sidecar-other");
+          assert.deepEqual(await objectPermissions(first), PERMISSIONS.ro);
+          await grant("ba-rights");
+          assert.deepEqual(await objectPermissions(first), PERMISSIONS.rw);
+        });
+      }
+
+      it("rejects a conflicting grant with FAILED_PRECONDITION, and keeps the key and its rights", async () => {
+        const first = await grant("ba-conflict", { accessMode: "ro" });
+        const { details } = await refusal(grant("ba-conflict"), status.FAILED_PRECONDITION);
+        assert.match(details, /accessMode=ro/);
+        await refusal(
+          beside.grant("sidecar-other", "ba-conflict", { accessMode: "ro" }),
+          status.FAILED_PRECONDITION,
+        );
+        assert.deepEqual(await objectPermissions(first), PERMISSIONS.ro);
+      });
+
+      it("still revokes the old key when a stack reissues it", async () => {
+        const first = await grant("reissued", {}, "a1");
+        await assertWorks(await grant("reissued", {}, "a1"));
+        await assertDenied(first);
+      });
     });
   });
 }

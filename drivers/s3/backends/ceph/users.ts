@@ -57,7 +57,8 @@ export class CephUsers implements UserStore {
       decodeRecord(stringMember(info, "display_name"))[TAG.lineage] !== access.record[TAG.lineage]
     )
       await this.setRecord(user, access.record);
-    const key = await this.#replaceKeys(uid, info);
+    const kept = access.keepsKeys && info !== undefined ? existingKey(info, uid) : undefined;
+    const key = kept ?? (await this.#replaceKeys(uid, info));
     // Changing a user's keys erases its policies, so the policy comes last.
     await this.#putPolicy(uid, cephPolicy([access], []));
     return key;
@@ -125,7 +126,7 @@ export class CephUsers implements UserStore {
       await this.api.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
     }
     const [key] = list(await this.api.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
-    return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+    return toAccessKey(key);
   }
 
   /** The documents of a user's policies, by name. */
@@ -184,6 +185,18 @@ export class CephUsers implements UserStore {
     const info = await unlessGone(this.api.call("GET", "user", { uid }));
     return info === undefined ? undefined : decodeRecord(stringMember(info, "display_name"));
   }
+}
+
+function toAccessKey(key: unknown): AccessKey {
+  return { id: stringMember(key, "access_key"), secret: stringMember(key, "secret_key") };
+}
+
+/** A key of the user itself, and not of a subuser. */
+function existingKey(info: unknown, uid: string): AccessKey | undefined {
+  const [own] = keyIdsIn(info, uid);
+  return list(member(info, "keys"))
+    .map(toAccessKey)
+    .find(({ id }) => id === own);
 }
 
 /** The user still owns the objects that it wrote to a bucket that is no longer listed. */

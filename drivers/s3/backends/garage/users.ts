@@ -8,12 +8,12 @@ import type { Store } from "../../core/store";
 import { TAG } from "../../core/tags";
 import { accountUserName } from "../../core/user-names";
 import { list, member, stringMember } from "../admin-api";
-import { type GarageApi, type GarageKey, createdAt } from "./api";
+import { type GarageApi, type GarageKey, createdAt, toAccessKey } from "./api";
 import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
 
 /**
  * An account is a key labelled with the user name. Nothing is stored until the key is issued. A failed call can leave
- * further keys with that label, so each grant, reset and revoke deletes all of them.
+ * further keys with that label, so a reset, a revoke and a grant that replaces the key delete all of them.
  */
 export function garageUsers(api: GarageApi, store: Store): UserStore {
   // The name of a key holds both its label and its record, so a renamed key is found only by its ID.
@@ -32,11 +32,18 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
     recordOf: async (user) => (await mainKey(user))?.record,
     create: () => Promise.resolve(true),
     setRecord: () => Promise.resolve(),
-    async issueKey(user, { bucket, mode, record, isNew }) {
+    async issueKey(user, { bucket, mode, record, isNew, keepsKeys }) {
       const { id: bucketId } = await api.bucket(bucket);
       const earlier = isNew ? [] : await ownKeys(user);
+      const allow = (keyId: string) => api.allow(bucketId, keyId, asFlags(rightsOf({ mode })));
+      const kept = keepsKeys ? await currentKey(api, earlier) : undefined;
+      if (kept !== undefined) {
+        // The caller may have any of the keys, and an interrupted grant leaves one without rights.
+        for (const { id } of earlier) await allow(id);
+        return toAccessKey(await api.keyInfo(kept.id, true));
+      }
       const key = await api.createKey(user, record);
-      await api.allow(bucketId, key.id, asFlags(rightsOf({ mode })));
+      await allow(key.id);
       await api.deleteKeys(earlier);
       return key;
     },

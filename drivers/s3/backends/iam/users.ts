@@ -46,6 +46,9 @@ import { putUserPolicy, userPolicy } from "./policy";
 
 const POLICY_NAME = "cosi-access";
 
+/** The limit of AWS. SeaweedFS has none, so a sidecar that keeps failing would add keys without end. */
+const MAX_KEYS = 2;
+
 /**
  * IAM users. The record is in the user's tags, or in its inline policy if the store has no user tags. Every step is
  * idempotent, and requests about new users allow for eventual consistency.
@@ -102,11 +105,24 @@ export class IamUsers implements UserStore {
       await this.putPolicy(user, POLICY_NAME, policyDocument(recordStatement(record)));
   }
 
-  async issueKey(user: string, { record, isNew, ...permission }: Access): Promise<AccessKey> {
+  async issueKey(user: string, { record, isNew, keepsKeys, ...permission }: Access): Promise<AccessKey> {
+    if (keepsKeys && !isNew) await this.#requireRoomForKey(user);
     await this.setPermissions(user, [permission], record, isNew);
+    if (keepsKeys) return this.#createKey(user);
     if (!isNew) return this.resetKey(user);
     await this.#revokeKeys(user);
     return this.#createKey(user);
+  }
+
+  async #requireRoomForKey(user: string): Promise<void> {
+    const { length } = await this.#forExistingUser(user, () => this.#keyIds(user));
+    if (length < MAX_KEYS) return;
+    throw new DriverError(
+      "failed-precondition",
+      `user "${user}" already has ${length} keys, and the driver cannot know which one is in use; as the store's ` +
+        `administrator, run ${command`aws iam list-access-keys --user-name ${user}`}, and delete each key that is not ` +
+        "in the access's Secret. The sidecar's next attempt then succeeds",
+    );
   }
 
   async setPermissions(

@@ -2,6 +2,8 @@ import {
   AuthenticationType,
   type CredentialDetails,
   type DriverCreateBucketResponse,
+  type DriverGrantBucketAccessRequest,
+  type DriverGrantBucketAccessResponse,
   type ProvisionerServer,
   S3SignatureVersion,
 } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
@@ -9,7 +11,9 @@ import type { Driver } from "../../core/driver";
 import type { RoleGrant } from "../../core/accounts";
 import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
+import { kindOf, reasonOf } from "../../core/store-error";
 import { subjectOf, withoutServiceAccount } from "../../core/trust";
+import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
 import type { Calls } from "../../../common/calls/calls";
 import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
@@ -47,31 +51,14 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       rpc: "DriverGrantBucketAccess",
       attempt: ({ bucketId, name }) => `grant account ${quote(name)} access to bucket ${quote(bucketId)}`,
       subject: ({ bucketId, name }) => ({ bucket: quote(bucketId), account: quote(name) }),
-      handle: async ({ bucketId, name, authenticationType, parameters }, owner, _id, succession) => {
-        const lineage = succession?.lineageId;
-        checkRequired("bucket_id", bucketId);
-        checkRequired("name", name);
-        checkMapSize("parameters", parameters);
-        if (authenticationType === AuthenticationType.IAM) {
-          const others = withoutServiceAccount(parameters);
-          checkParameters("parameters", others);
-          const grant = await driver.accounts.grantRole(
-            bucketId,
-            name,
-            subjectOf(parameters),
-            others,
-            owner,
-            lineage,
-          );
-          return {
-            accountId: grant.accountId,
-            credentials: new Map([["s3", roleCredentials(driver, grant)]]),
-          };
+      handle: async (request, owner, _id, succession) => {
+        try {
+          return await grantAccess(driver, request, owner, succession?.lineageId);
+        } catch (error) {
+          // COSI's sidecar v0.2.2 takes ALREADY_EXISTS for success, and crashes on the missing response.
+          if (!driver.servesSidecar || kindOf(error) !== "already-exists") throw error;
+          throw new DriverError("failed-precondition", reasonOf(error), { cause: error });
         }
-        checkAuthenticationType(authenticationType);
-        checkParameters("parameters", parameters);
-        const { accountId, key } = await driver.accounts.grant(bucketId, name, parameters, owner, lineage);
-        return { accountId, credentials: new Map([["s3", s3Credentials(driver, key)]]) };
       },
     }),
 
@@ -90,6 +77,37 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
       },
     }),
   };
+}
+
+async function grantAccess(
+  driver: Driver,
+  { bucketId, name, authenticationType, parameters }: DriverGrantBucketAccessRequest,
+  owner: string | undefined,
+  lineage: string | undefined,
+): Promise<DriverGrantBucketAccessResponse> {
+  checkRequired("bucket_id", bucketId);
+  checkRequired("name", name);
+  checkMapSize("parameters", parameters);
+  if (authenticationType === AuthenticationType.IAM) {
+    const others = withoutServiceAccount(parameters);
+    checkParameters("parameters", others);
+    const grant = await driver.accounts.grantRole(
+      bucketId,
+      name,
+      subjectOf(parameters),
+      others,
+      owner,
+      lineage,
+    );
+    return {
+      accountId: grant.accountId,
+      credentials: new Map([["s3", roleCredentials(driver, grant)]]),
+    };
+  }
+  checkAuthenticationType(authenticationType);
+  checkParameters("parameters", parameters);
+  const { accountId, key } = await driver.accounts.grant(bucketId, name, parameters, owner, lineage);
+  return { accountId, credentials: new Map([["s3", s3Credentials(driver, key)]]) };
 }
 
 function s3Info({ region }: Driver): DriverCreateBucketResponse["bucketInfo"] {
