@@ -185,7 +185,7 @@ describe("docs/recipes.md", function () {
 
   it("gives a team's bucket the component's name, versioning and tag", async () => {
     const { key, Bucket } = await workload("reports");
-    assert.equal(Bucket, "shop-reports");
+    assert.equal(Bucket, "shop-test-reports");
     await assertWorks(key);
     assert.equal((await admin.getBucketVersioning({ Bucket })).Status, "Enabled");
     const { TagSet } = await admin.getBucketTagging({ Bucket });
