@@ -69,6 +69,9 @@ jobs:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           STORE_ACCESS_KEY_ID: ${{ secrets.STORE_ACCESS_KEY_ID }}
           STORE_SECRET_ACCESS_KEY: ${{ secrets.STORE_SECRET_ACCESS_KEY }}
+          STORE_ADMIN_TOKEN: ${{ secrets.STORE_ADMIN_TOKEN }}
+          DB_USER: ${{ secrets.DB_USER }}
+          DB_PASSWORD: ${{ secrets.DB_PASSWORD }}
         run: |
           code=0
           node_modules/.bin/pulumi-cosi status --stack "$STACK" --offline || code=$?

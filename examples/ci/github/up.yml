@@ -1,5 +1,5 @@
 # Saves and reviews a plan after each merge, then applies exactly that plan once the environment is approved.
-# The driver runs on the runner, with `credentialsFromEnv: "STORE"`. Only the last step has store credentials.
+# The driver runs on the runner, with `credentialsFromEnv: "STORE"` or `"DB"`. Only the last step has those credentials.
 name: up
 on:
   push:
@@ -97,4 +97,7 @@ jobs:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           STORE_ACCESS_KEY_ID: ${{ secrets.STORE_ACCESS_KEY_ID }}
           STORE_SECRET_ACCESS_KEY: ${{ secrets.STORE_SECRET_ACCESS_KEY }}
+          STORE_ADMIN_TOKEN: ${{ secrets.STORE_ADMIN_TOKEN }}
+          DB_USER: ${{ secrets.DB_USER }}
+          DB_PASSWORD: ${{ secrets.DB_PASSWORD }}
         run: pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json"

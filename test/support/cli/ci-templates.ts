@@ -47,6 +47,14 @@ interface Document {
 /** The repository that the workflows run in. */
 export const repository = "shop/infra";
 
+/** GitHub expands an undefined secret and an empty description to nothing. */
+const unset = {
+  "secrets.STORE_ADMIN_TOKEN": "",
+  "secrets.DB_USER": "",
+  "secrets.DB_PASSWORD": "",
+  "github.event.pull_request.body": "",
+};
+
 /** Where the commands of a workflow run. */
 export interface Runner {
   /** The checkout. */
@@ -87,6 +95,15 @@ export class WorkflowFile {
     return { on: this.document.on, group: this.document.concurrency.group };
   }
 
+  /** The names of the steps that get a secret as the variable of the same name. */
+  stepsWith(secret: string): string[] {
+    return Object.values(this.document.jobs).flatMap(({ env, steps }) =>
+      steps
+        .filter((step) => ({ ...env, ...step.env })[secret] === `\${{ secrets.${secret} }}`)
+        .map(({ name = "" }) => name),
+    );
+  }
+
   /** The third-party actions that the workflow uses. */
   uses(): string[] {
     return Object.values(this.document.jobs).flatMap(({ steps }) => steps.flatMap(({ uses }) => uses ?? []));
@@ -105,7 +122,7 @@ export class WorkflowFile {
       return found;
     };
     const output: Record<string, string> = {};
-    const known: Record<string, string> = { "github.repository": repository, ...values };
+    const known: Record<string, string> = { "github.repository": repository, ...unset, ...values };
     const artifacts = fs.mkdtempSync(path.join(files, "artifacts-"));
     for (const [jobName, job] of Object.entries(this.document.jobs)) {
       if (!holds(job, known)) continue;
