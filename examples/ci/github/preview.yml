@@ -1,6 +1,9 @@
 # Reviews each pull request and keeps one comment up to date. It needs no store credentials.
 name: preview
-on: pull_request
+on:
+  pull_request:
+    # The description can accept a deletion, so an edit repeats the review.
+    types: [opened, edited, synchronize, reopened]
 permissions: {}
 concurrency:
   group: preview-${{ github.event.pull_request.number }}
@@ -50,15 +53,25 @@ jobs:
         id: review
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
+          DESCRIPTION: ${{ github.event.pull_request.body }}
         run: |
+          # Only the first line counts, because Markdown can hide any later one from the reviewers.
+          names=$(printf '%s\n' "$DESCRIPTION" |
+            LC_ALL=C sed -nE '1s|^Allow deletion: ([A-Za-z0-9._:@/, -]+)[[:space:]]*$|\1|p')
+          allow=$(printf '%s\n' "$names" | sed -E 's/(data-loss:|orphaned-data:)?([^, ]+)/data-loss:\2,orphaned-data:\2/g')
           code=0
           node_modules/.bin/pulumi-cosi review --fail-on data-loss,orphaned-data,workload-disrupted,access-widening \
-            -- --stack "$STACK" > review.md 2> review.err || code=$?
+            --allow "$allow" -- --stack "$STACK" > findings.md 2> review.err || code=$?
           # Node.js also exits with 1 if the command crashes.
-          if [ ! -s review.md ]; then code=3; fi
-          if [ "$code" -gt 1 ]; then
-            { echo 'The review failed:'; echo; sed 's/^/    /' review.err; } > review.md
-          fi
+          if [ ! -s findings.md ]; then code=3; fi
+          {
+            if [ -n "$names" ]; then echo "**The description allows the deletion of** \`$names\`."; echo; fi
+            if [ "$code" -gt 1 ]; then echo 'The review failed:'; else cat findings.md; fi
+            if [ "$code" -ne 0 ]; then echo; sed 's/^/    /' review.err; fi
+            if [ "$code" -eq 1 ] && grep -qE '^\*\*Storage review failed:.*(data loss|orphaned data)' findings.md; then
+              echo "If that is deliberate, make this the first line of the description: \`Allow deletion: <bucket>, <bucket>\`"
+            fi
+          } > review.md
           tee -a "$GITHUB_STEP_SUMMARY" < review.md
           echo "code=$code" >> "$GITHUB_OUTPUT"
       - name: Comment

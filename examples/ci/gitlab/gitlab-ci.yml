@@ -28,9 +28,16 @@ review:
   script:
     - if [ -n "$KUBECONFIG_REVIEW" ]; then export KUBECONFIG="$KUBECONFIG_REVIEW"; fi
     - *kubeconfig
+    # To accept a deletion, start the description with "Allow deletion: <bucket>, <bucket>", and run a new pipeline.
+    - |
+      # Only the first line counts, because Markdown can hide any later one from the reviewers.
+      names=$(printf '%s\n' "$CI_MERGE_REQUEST_DESCRIPTION" |
+        LC_ALL=C sed -nE '1s|^Allow deletion: ([A-Za-z0-9._:@/, -]+)[[:space:]]*$|\1|p')
+      allow=$(printf '%s\n' "$names" | sed -E 's/(data-loss:|orphaned-data:)?([^, ]+)/data-loss:\2,orphaned-data:\2/g')
+      if [ -n "$names" ]; then echo "The description allows the deletion of $names."; fi
     - >-
       node_modules/.bin/pulumi-cosi review --fail-on data-loss,orphaned-data,workload-disrupted,access-widening
-      -- --stack "$STACK"
+      --allow "$allow" -- --stack "$STACK"
 
 plan:
   stage: plan
