@@ -7,6 +7,7 @@ import {
   providePythonPackages,
 } from "../languages/provide-packages";
 import { provideContainerRuntime } from "../local/node/runtime-programs";
+import { provideBuildah } from "../local/buildah";
 import { providePgBouncer } from "../local/pgbouncer";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
 import { provideRustfs } from "../local/stores/rustfs";
@@ -103,6 +104,7 @@ async function provide(name: Requirement, report: Report, build: boolean): Promi
   if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
   if (name === "python-packages") return providePythonPackages().then(() => "Pulumi's Python SDK");
   if (name === "python-clients") return providePythonClients().then(() => "S3 clients for Python");
+  if (name === "buildah") return provideBuildah().then(({ version }) => `buildah ${version}`);
   if (name === "moto") return provideMoto().then(() => "moto");
   if (name === "go-packages") return provideGoPackages().then(() => "Pulumi's Go SDK");
   const { version, source } = await (name === "containerd"

@@ -10,6 +10,7 @@ export type Requirement =
   | "rustfs"
   | "azurite"
   | "containerd"
+  | "buildah"
   | "pgbouncer"
   | "package-managers"
   | "python-packages"
@@ -108,6 +109,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     ...postgresTools,
     "package-managers",
     "azurite",
+    "buildah",
     "pulumi-language-python",
     "pulumi-language-go",
     "python-packages",

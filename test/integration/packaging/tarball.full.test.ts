@@ -54,7 +54,7 @@ describe("the package, installed from its tarball in a folder of its own", funct
 
   it("contains only its manual and its runtime files, compiled from the current sources", () => {
     const documents =
-      /^(README|CHANGELOG|CONTRIBUTING|SECURITY|LICENSE|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
+      /^(README|CHANGELOG|CONTRIBUTING|SECURITY|LICENSE|Containerfile|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
     // The manual links to these.
     const linked =
       /^examples\/(?!.*(node_modules\/|dist\/|\.tgz$))|^rbac\/[\w-]+\.yaml$|^drivers\/s3\/aws\/[\w-]+\.json$|^test\/(compat|requirements)\/[\w-]+\.md$/;

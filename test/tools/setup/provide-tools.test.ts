@@ -18,6 +18,7 @@ describe("the tools installed before the tests", () => {
       [
         ...Object.keys(tools),
         "azurite",
+        "buildah",
         "ceph",
         "ceph-20",
         "containerd",

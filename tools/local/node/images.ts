@@ -21,40 +21,38 @@ export interface Image {
   readonly env?: Readonly<Record<string, string>>;
 }
 
-/** Builds a Docker archive with one layer, and imports it into containerd. */
-export async function importImage(ctr: string, socket: string, image: Image): Promise<void> {
+/** Imports an image, or the Docker archive at a path, into containerd. */
+export async function importImage(ctr: string, socket: string, image: Image | string): Promise<void> {
   const { path: folder, remove } = await createRunFolder("image");
   try {
-    const [program, ...args] = image.command;
-    const entrypoint = `/bin/${basename(program)}`;
-    const layer = await writeLayer(folder, {
-      [entrypoint]: program,
-      ...(await librariesOf(program)),
-      ...image.files,
-    });
-    const env = { PATH: "/bin", LD_LIBRARY_PATH: "/lib", ...image.env };
-    const config = {
-      os: "linux",
-      architecture: process.arch === "x64" ? "amd64" : process.arch,
-      config: { Entrypoint: [entrypoint, ...args], Env: Object.entries(env).map((entry) => entry.join("=")) },
-      rootfs: { type: "layers", diff_ids: [layer] },
-    };
-    const manifest = [{ Config: "config.json", RepoTags: [image.name], Layers: ["layer.tar"] }];
-    await writeFile(join(folder, "config.json"), JSON.stringify(config));
-    await writeFile(join(folder, "manifest.json"), JSON.stringify(manifest));
-    await run("tar", ["-cf", "image.tar", "manifest.json", "config.json", "layer.tar"], { cwd: folder });
-    await run(ctr, [
-      "--address",
-      socket,
-      "--namespace",
-      "k8s.io",
-      "images",
-      "import",
-      join(folder, "image.tar"),
-    ]);
+    const archive = typeof image === "string" ? image : await writeArchive(folder, image);
+    await run(ctr, ["--address", socket, "--namespace", "k8s.io", "images", "import", archive]);
   } finally {
     await remove();
   }
+}
+
+/** Writes a Docker archive with one layer into a folder, and returns its path. */
+export async function writeArchive(folder: string, image: Image): Promise<string> {
+  const [program, ...args] = image.command;
+  const entrypoint = `/bin/${basename(program)}`;
+  const layer = await writeLayer(folder, {
+    [entrypoint]: program,
+    ...(await librariesOf(program)),
+    ...image.files,
+  });
+  const env = { PATH: "/bin", LD_LIBRARY_PATH: "/lib", ...image.env };
+  const config = {
+    os: "linux",
+    architecture: process.arch === "x64" ? "amd64" : process.arch,
+    config: { Entrypoint: [entrypoint, ...args], Env: Object.entries(env).map((entry) => entry.join("=")) },
+    rootfs: { type: "layers", diff_ids: [layer] },
+  };
+  const manifest = [{ Config: "config.json", RepoTags: [image.name], Layers: ["layer.tar"] }];
+  await writeFile(join(folder, "config.json"), JSON.stringify(config));
+  await writeFile(join(folder, "manifest.json"), JSON.stringify(manifest));
+  await run("tar", ["-cf", "image.tar", "manifest.json", "config.json", "layer.tar"], { cwd: folder });
+  return join(folder, "image.tar");
 }
 
 /** @returns the digest of layer.tar. */

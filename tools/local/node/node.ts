@@ -30,8 +30,8 @@ export interface LocalNode {
   readonly pid: number;
   /** Its run folder, which has the log. */
   readonly folder: string;
-  /** Makes an image available to Pods. The node cannot pull any. */
-  readonly addImage: (image: Image) => Promise<void>;
+  /** Makes an image, or the Docker archive at a path, available to Pods. The node cannot pull any. */
+  readonly addImage: (image: Image | string) => Promise<void>;
   readonly stop: () => Promise<void>;
 }
 
@@ -82,7 +82,8 @@ export async function startNode(plane: LocalControlPlane, ports: readonly number
       ready: () => isReady(new ApiServer(plane.kubeconfig)),
       readyTimeoutMs: 120_000,
     });
-    const addImage = (image: Image) => importImage(programs.ctr, join(folder, "containerd.sock"), image);
+    const addImage = (image: Image | string) =>
+      importImage(programs.ctr, join(folder, "containerd.sock"), image);
     await addImage({
       name: PAUSE_IMAGE,
       command: [programs.busybox, "sh", "-c", "trap exit TERM; sleep 1000000 & wait"],
