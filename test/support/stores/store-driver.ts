@@ -53,19 +53,10 @@ export async function startStoreDriver(
   return {
     client,
     endpoint: `unix://${folders.socket}`,
-    async grant(bucket, name, parameters, owner) {
-      const { accountId, credentials } = await client.grant(bucket, name, parameters, undefined, owner);
-      const field = (key: string) =>
-        credentials.get("s3")?.secrets.get(key) ?? assert.fail(`The grant has no ${key}.`);
-      secrets.push(field("accessSecretKey"));
-      return {
-        bucket,
-        accountId,
-        endpoint: field("endpoint"),
-        region: field("region"),
-        accessKeyId: field("accessKeyID"),
-        secretAccessKey: field("accessSecretKey"),
-      };
+    async grant(...args) {
+      const key = await grantThrough(client, ...args);
+      secrets.push(key.secretAccessKey);
+      return key;
     },
     loggedSecrets: () => secrets.filter((secret) => (driver.stdout + driver.stderr).includes(secret)),
     async stop() {
@@ -73,5 +64,25 @@ export async function startStoreDriver(
       await driver.stop("SIGKILL");
       await release();
     },
+  };
+}
+
+export async function grantThrough(
+  client: DriverClient,
+  bucket: string,
+  name: string,
+  parameters?: Params,
+  owner?: string,
+): Promise<Grant> {
+  const { accountId, credentials } = await client.grant(bucket, name, parameters, undefined, owner);
+  const field = (key: string) =>
+    credentials.get("s3")?.secrets.get(key) ?? assert.fail(`The grant has no ${key}.`);
+  return {
+    bucket,
+    accountId,
+    endpoint: field("endpoint"),
+    region: field("region"),
+    accessKeyId: field("accessKeyID"),
+    secretAccessKey: field("accessSecretKey"),
   };
 }

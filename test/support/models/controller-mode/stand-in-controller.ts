@@ -72,7 +72,7 @@ export class StandInController {
   /** @param operator `undefined` leaves ObjectBucketClaims to a real operator. */
   constructor(
     private readonly client: KubernetesClient,
-    private readonly driver: StoreDriver,
+    private readonly driver: Pick<StoreDriver, "client" | "grant">,
     private readonly operator: StandInOperator | undefined,
   ) {
     this.#kinds = [bucketClaimKind, bucketAccessKind, ...(operator ? [objectBucketClaimKind] : [])];

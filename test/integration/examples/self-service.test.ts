@@ -1,0 +1,270 @@
+import assert from "node:assert/strict";
+import { join } from "node:path";
+import { loadAll } from "js-yaml";
+import type { KubernetesClient } from "../../../provider/kubernetes/client";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
+import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
+import {
+  deploymentKind,
+  podKind,
+  secretKind,
+  type KubernetesObject,
+} from "../../../provider/kubernetes/object";
+import {
+  bucketAccessKind,
+  bucketClaimKind,
+  bucketClassKind,
+  bucketKind,
+} from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { until } from "../../../tools/load/traffic";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { garageCall } from "../../../tools/local/stores/garage";
+import { Page } from "../../support/docs/page";
+import { SelfService } from "../../support/examples/self-service";
+import { StandInController } from "../../support/models/controller-mode/stand-in-controller";
+import { runProgram } from "../../support/packaging/installed-package";
+import { ctx } from "../../support/run";
+import type { Stack } from "../../support/stack";
+import { assertDenied, assertWorks } from "../../support/stores/probes";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { startStoreDriver } from "../../support/stores/store-driver";
+
+const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? assert.fail(path.join("."));
+const byPolicy = /ValidatingAdmissionPolicy 'cosi-existing-buckets.*adopt: true/;
+
+// Each test continues the previous one.
+describe("examples/self-service on Garage, with stand-ins for COSI's controller and sidecar", function () {
+  this.timeout(600_000);
+  const page = new Page("docs/teams.md");
+  const cleanups: (() => unknown)[] = [];
+  let env: SelfService, controller: StandInController, shop: Stack, asMail: KubernetesClient;
+  /** The name of the shop's bucket, at the store and in the cluster. */
+  let bucket: string;
+
+  const secret = async (namespace: string, name: string) =>
+    decoded(secretFormat, (await env.client.get(secretKind, { namespace, name })) ?? assert.fail(name));
+  async function keyIn(namespace: string, name = "photos") {
+    const data = await secret(namespace, name);
+    return {
+      bucket: text(data, "BUCKET_NAME"),
+      endpoint: text(data, "AWS_ENDPOINT_URL"),
+      region: text(data, "AWS_REGION"),
+      accessKeyId: text(data, "AWS_ACCESS_KEY_ID"),
+      secretAccessKey: text(data, "AWS_SECRET_ACCESS_KEY"),
+    };
+  }
+  async function assertReadsPhoto(namespace: string, name?: string): Promise<void> {
+    const key = await keyIn(namespace, name);
+    const { Body } = await s3Client(key).getObject({ Bucket: key.bucket, Key: "cat" });
+    assert.equal(await Body?.transformToString(), "meow");
+  }
+  const bucketsAtStore = async () =>
+    (await garageCall<{ globalAliases: string[] }[]>(env.garage, "ListBuckets")).flatMap(
+      (each) => each.globalAliases,
+    );
+  /** The IDs of the bucket's keys, without the driver's own. */
+  async function keysAtStore(): Promise<string[]> {
+    const keys = listAt(await garageCall(env.garage, `GetBucketInfo?globalAlias=${bucket}`), "keys");
+    return keys
+      .filter((key) => !text(key, "name").startsWith("cosi-bucket:"))
+      .map((key) => text(key, "accessKeyId"));
+  }
+  const untilGranted = (reference: KubernetesObject["metadata"]) =>
+    until(
+      "a grant",
+      async () =>
+        fieldAt(await env.client.get(bucketAccessKind, reference), "status", "accessGranted") === true,
+    );
+
+  before(async function () {
+    env = await skipIfUnavailable(this, "garage", SelfService.start());
+    cleanups.unshift(() => env.stop());
+    await (await env.platform({ driverImage: "driver", sidecarImage: "sidecar" })).up();
+
+    // No Pod runs here, so the driver is a process with the variables of its container.
+    const deployment = await env.client.get(deploymentKind, {
+      namespace: "cosi-driver",
+      name: "cosi-driver",
+    });
+    const [container] = listAt(deployment, "spec", "template", "spec", "containers");
+    const variables = listAt(container, "env").map(
+      (each) => [text(each, "name"), text(each, "value")] as const,
+    );
+    const driverVariables = {
+      ...Object.fromEntries(variables.filter(([name]) => name !== "COSI_ENDPOINT")),
+      ...(await secret("cosi-driver", text(listAt(container, "envFrom")[0], "secretRef", "name"))),
+    };
+    const driver = await startStoreDriver({ ...env.store, driverVariables });
+    controller = new StandInController(env.client, driver, undefined);
+    cleanups.unshift(
+      () => controller.setBehavior("stuck"),
+      () => driver.stop(),
+    );
+    await controller.start(env.api.plane.kubeconfig);
+    shop = await env.team("shop");
+    asMail = await ctx.clusters.connect({ kubeconfig: await env.kubeconfigOf("mail") });
+  });
+  after(async () => {
+    for (const cleanup of cleanups) await cleanup();
+  });
+
+  it("gives a team a bucket without a skipped check, and lets it repair a stranded claim", async () => {
+    await controller.setBehavior("racing");
+    assert.doesNotMatch(await shop.up(), /warning|forbidden/i);
+    await controller.setBehavior("normal");
+    const key = await keyIn("shop");
+    bucket = key.bucket;
+    await s3Client(key).putObject({ Bucket: bucket, Key: "cat", Body: "meow" });
+  });
+
+  it("keeps the key valid when the sidecar repeats its grant", async () => {
+    const access = { namespace: "shop", name: "photos" };
+    await env.client.patchStatus(bucketAccessKind, access, { accessGranted: false });
+    await untilGranted(access);
+    await assertReadsPhoto("shop");
+  });
+
+  it("lets the team find a dead key, and replace it with a new trigger", async () => {
+    const status = () =>
+      runProgram(process.execPath, [join(__dirname, "../../../dist/cli/main.js"), "status"], {
+        cwd: shop.folder,
+        env: { ...shop.environment.env, ...shop.variables },
+      });
+    await garageCall(env.garage, `DeleteKey?id=${(await keyIn("shop")).accessKeyId}`);
+    const dead = await status();
+    await shop.succeed(["config", "set", "trigger", "2"]);
+    await shop.up();
+    await assertReadsPhoto("shop");
+    const replaced = await status();
+    assert.deepEqual([dead.code, replaced.code], [1, 0], dead.text + replaced.text);
+    assert.ok(dead.text.includes(new URL(env.store.endpoint).host), dead.text);
+  });
+
+  it("rejects a new claim that names another team's Bucket, even with the UID of its claim", async () => {
+    const spec = { existingBucketName: bucket, protocols: ["S3"] };
+    for (const more of [{}, { uid: bucket.replace("bucket-", "") }]) {
+      const metadata = { namespace: "mail", name: "other", ...more };
+      await assert.rejects(asMail.create(bucketClaimKind, { metadata, spec }), byPolicy);
+    }
+  });
+
+  it("rejects the same as an edit, and deletes only the team's own bucket with its claim", async () => {
+    const driverName = text(await env.client.get(bucketClassKind, { name: "standard" }), "driverName");
+    await env.client.create(bucketClassKind, {
+      metadata: { name: "scratch" },
+      driverName,
+      deletionPolicy: "Delete",
+    });
+    const metadata = { namespace: "mail", name: "drafts" };
+    await controller.setBehavior("stuck");
+    await asMail.create(bucketClaimKind, {
+      metadata,
+      spec: { bucketClassName: "scratch", protocols: ["S3"] },
+    });
+    await assert.rejects(
+      asMail.patch(bucketClaimKind, metadata, { spec: { existingBucketName: bucket } }),
+      byPolicy,
+    );
+    await controller.setBehavior("normal");
+    const [own = assert.fail()] = (await bucketsAtStore()).filter((name) => name !== bucket);
+    await assertDenied({ ...(await keyIn("shop")), bucket: own });
+
+    await asMail.delete(bucketClaimKind, metadata);
+    await until("the deletion", async () => (await asMail.get(bucketClaimKind, metadata)) === undefined);
+    assert.deepEqual(await bucketsAtStore(), [bucket]);
+    assert.equal(
+      text(await env.client.get(bucketKind, { name: bucket }), "spec", "bucketClaim", "namespace"),
+      "shop",
+    );
+    await assertReadsPhoto("shop");
+  });
+
+  it("gives a team and the sidecar no rights beyond their task", async () => {
+    const [team, sidecar, cosi] = ["mail:deployer", "cosi-driver:sidecar", "objectstorage.k8s.io"];
+    const rows = [
+      [true, team, "patch", cosi, "bucketclaims", "mail"],
+      [false, team, "patch", cosi, "bucketclaims/status", "mail"],
+      [false, team, "update", cosi, "bucketclaims/status", "mail"],
+      [false, team, "patch", cosi, "bucketaccesses/status", "mail"],
+      [false, team, "create", "objectbucket.io", "objectbucketclaims", "mail"],
+      [false, team, "get", "objectbucket.io", "objectbuckets", ""],
+      [false, team, "patch", cosi, "buckets", ""],
+      [false, team, "create", cosi, "bucketaccesses", "shop"],
+      [false, team, "patch", "", "namespaces", "mail"],
+      [false, team, "get", "", "secrets", "shop"],
+      [false, team, "get", "", "secrets", "cosi-driver"],
+      [false, team, "create", "", "pods/exec", "cosi-driver"],
+      [true, sidecar, "get", "", "secrets", "mail"],
+      [false, sidecar, "get", "", "secrets", "kube-system"],
+      [false, sidecar, "create", cosi, "buckets", ""],
+    ] as const;
+    for (const [expected, account, verb, group, path, namespace] of rows) {
+      const [resource, subresource] = path.split("/");
+      const spec = {
+        user: `system:serviceaccount:${account}`,
+        resourceAttributes: { verb, group, resource, subresource, namespace },
+      };
+      const review = await env.api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
+        spec,
+      });
+      assert.equal(fieldAt(review, "status", "allowed"), expected, JSON.stringify(spec));
+    }
+  });
+
+  it("rejects a team's Pod that shares the node's processes", async () => {
+    const spec = { hostPID: true, containers: [{ name: "web", image: "nginx" }] };
+    await assert.rejects(
+      env.client.create(podKind, { metadata: { namespace: "mail", name: "web" }, spec }),
+      /PodSecurity "baseline/,
+    );
+  });
+
+  it("retains the data on destroy, and only a key whose finalizer the team removed", async () => {
+    const asShop = await ctx.clusters.connect({ kubeconfig: await env.kubeconfigOf("shop") });
+    const metadata = { namespace: "shop", name: "kept" };
+    const spec = {
+      bucketClaimName: "photos",
+      bucketAccessClassName: "read-write",
+      credentialsSecretName: "kept",
+    };
+    await asShop.create(bucketAccessKind, { metadata, spec });
+    await untilGranted(metadata);
+    await asShop.patch(bucketAccessKind, metadata, { metadata: { finalizers: [] } });
+    await asShop.delete(bucketAccessKind, metadata);
+    const info: unknown = JSON.parse(text(await secret("shop", "kept"), "BucketInfo"));
+
+    await shop.destroy();
+    assert.deepEqual(await keysAtStore(), [text(info, "spec", "secretS3", "accessKeyID")]);
+  });
+
+  it("gives retained data to another team as the manual says, and retains it again", async () => {
+    for (const id of await keysAtStore()) await garageCall(env.garage, `DeleteKey?id=${id}`);
+    const [manifest = ""] = page.blocks("yaml");
+    const [retained, claim] = loadAll(manifest.replace("bucket-…", bucket)) as [
+      KubernetesObject,
+      KubernetesObject,
+    ];
+    await env.client.create(bucketKind, retained);
+    await assert.rejects(asMail.create(bucketClaimKind, claim), byPolicy);
+    await env.client.create(bucketClaimKind, claim);
+
+    const mail = await env.team("mail");
+    const program = page.blocks("ts").find((block) => block.includes("adopt: true")) ?? assert.fail();
+    mail.write(`import * as cosi from "pulumi-cosi";\n${program}`);
+    await mail.up();
+    await assertReadsPhoto("mail", "archive");
+    await assertWorks(await keyIn("mail", "archive"));
+    await assert.rejects(
+      asMail.patch(bucketClaimKind, claim.metadata, { spec: { existingBucketName: "other" } }),
+      byPolicy,
+    );
+
+    await mail.destroy();
+    await asMail.delete(bucketClaimKind, claim.metadata);
+    await until(
+      "the deletion",
+      async () => (await asMail.get(bucketClaimKind, claim.metadata)) === undefined,
+    );
+    assert.deepEqual([await bucketsAtStore(), await keysAtStore()], [[bucket], []]);
+  });
+});
