@@ -1,7 +1,7 @@
 // Draws who may do what: each Secret, the key in it, and the rights of that key on buckets and databases.
 import { resourceTypes } from "../../provider/models/descriptors";
-import { readList } from "../../provider/util/values";
 import { anonymousRights } from "../review/anonymous";
+import { limitsOf, rightsOf, targetsOf } from "../review/declared-rights";
 import { waitingKeys } from "../review/old-keys";
 import { dataKindOf, grantsAtCreate, hasCredentials, isDataType } from "../review/resources";
 import { secretsIn, writtenSecret } from "../review/secrets";
@@ -9,7 +9,6 @@ import { hiddenOrValue, readable } from "../review/values";
 import { shortened, type Arrow, type Box, type Diagram } from "./diagram";
 import { storeName } from "./nodes";
 import type { Change, GraphResource } from "./resources";
-import { limitsOf, rightsOf } from "./rights";
 
 /** A box that may be added several times. It names its own place, because frames would make the arrows cross. */
 interface Part extends Pick<Box, "lines" | "shape"> {
@@ -28,7 +27,7 @@ export function accessDiagram(resources: readonly GraphResource[]): Diagram {
     const part = keyPart(key);
     return [
       ...secretsOf(key, secrets).map((secret): Link => [secret, "holds", part]),
-      ...targetsOf(key, stores).map(([rights, target]): Link => [part, rights, target]),
+      ...targetParts(key, stores).map(([rights, target]): Link => [part, rights, target]),
     ];
   });
   const ofAnyone = stores.flatMap((store): Link[] => {
@@ -106,38 +105,18 @@ function secretsOf(key: GraphResource, secrets: readonly GraphResource[]): Part[
 }
 
 /** The buckets or the database of a key, each with the key's rights on it. */
-function targetsOf(key: GraphResource, stores: readonly GraphResource[]): [rights: string, target: Part][] {
+function targetParts(key: GraphResource, stores: readonly GraphResource[]): [rights: string, target: Part][] {
   if (isDataType(key.type)) return [[rightsOf(key), storePart(key)]];
-  const { inputs } = key.state;
-  const entries = [
-    { name: readable(inputs["bucketName"] ?? inputs["deploymentName"]), rights: rightsOf(key) },
-    ...readList(inputs["additionalBuckets"]).map((entry) => ({
-      name: readable(hiddenOrValue(entry, "bucketName")),
-      rights: rightsOf(key, hiddenOrValue(entry, "accessMode")),
-    })),
-  ];
-  // Two stores can have a bucket of one name, so only the key's dependencies count.
   const used = stores.filter(({ urn }) => key.dependsOn.includes(urn));
   const outside = (name: string): Part => {
     const title = `${dataKindOf(key) === "deployment" ? "database" : "bucket"} ${name}`;
     const lines = [title, `at ${storeName(key.state)}`, "outside this stack"];
     return { key: lines.join(), lines, shape: "store" };
   };
-  const named = entries.flatMap(({ name, rights }): [string, Part][] => {
-    const store = used.find((candidate) => namesOf(candidate).includes(name));
-    return name === undefined ? [] : [[rights, store ? storePart(store) : outside(name)]];
-  });
-  // A preview does not know the name of a new bucket, and in controller mode an access names only its claim.
-  const unnamed = [...new Set(entries.filter(({ name }) => name === undefined).map(({ rights }) => rights))];
-  if (unnamed.length === 0) return named;
-  const others = used.map(storePart).filter((part) => !named.some(([, known]) => known.key === part.key));
-  const claim = readable(hiddenOrValue(inputs, "spec.bucketClaimName")) ?? "(unknown)";
-  const rest = others.length === 0 ? [outside(claim)] : others;
-  return [...named, ...rest.map((part): [string, Part] => [unnamed.join(" or "), part])];
-}
-
-function namesOf({ state, before }: GraphResource): unknown[] {
-  return [state.id, before?.id, state.inputs["name"]].filter(Boolean);
+  return targetsOf(key, used).map(([rights, target]) => [
+    rights,
+    typeof target === "string" ? outside(target) : storePart(target),
+  ]);
 }
 
 /** @param others Drawn even if nothing links to them. */

@@ -1,3 +1,4 @@
+import { typeName } from "../../provider/models/descriptors";
 import type { Finding } from "./finding";
 import { isAccessType, typeOfUrn } from "./resources";
 
@@ -12,7 +13,9 @@ export function withoutAllowed(findings: readonly Finding[], allow: readonly str
   const passed = new Set<Finding>();
   const problems: string[] = [];
   for (const entry of new Set(allow)) {
-    const matches = findings.filter((finding) => namesOf(finding).includes(entry));
+    const named = findings.filter((finding) => namesOf(finding).includes(entry));
+    const exact = named.filter((finding) => fullName(finding) === entry);
+    const matches = exact.length > 0 ? exact : named;
     const objects = new Map(matches.map((finding) => [keyOf(finding), finding]));
     if (objects.size > 1) problems.push(problemOf(entry, [...objects.values()]));
     else for (const finding of matches) passed.add(finding);
@@ -20,13 +23,24 @@ export function withoutAllowed(findings: readonly Finding[], allow: readonly str
   return { left: findings.filter((finding) => !passed.has(finding)), problems };
 }
 
-function namesOf({ category, object, driver }: Finding): string[] {
-  const names = [object, `${object}@${driver}`];
+function namesOf(finding: Finding): string[] {
+  const { category, object, driver } = finding;
+  const names = [object, qualifiedName(finding)].flatMap((name) => [name, `${name}@${driver}`]);
   return [...names, ...names.map((name) => `${category}:${name}`)];
 }
 
+/** A class can have the name of a bucket, or of a class of another kind. */
+function qualifiedName({ object, urn }: Finding): string {
+  const kind = typeName(typeOfUrn(urn));
+  return kind.endsWith("Class") ? `${kind}/${object}` : object;
+}
+
+function fullName(finding: Finding): string {
+  return `${finding.category}:${qualifiedName(finding)}@${finding.driver}`;
+}
+
 function keyOf(finding: Finding): string {
-  return JSON.stringify([kindOf(finding), finding.driver, finding.object]);
+  return JSON.stringify([kindOf(finding), finding.driver, qualifiedName(finding)]);
 }
 
 function kindOf({ category, urn }: Finding): "account" | "data" {
@@ -36,6 +50,6 @@ function kindOf({ category, urn }: Finding): "account" | "data" {
 }
 
 function problemOf(entry: string, matches: readonly Finding[]): string {
-  const names = matches.map(({ category, object, driver }) => `${category}:${object}@${driver}`);
+  const names = matches.map(fullName);
   return `--allow ${entry} matches several objects and is ignored. Use one of: ${names.join(", ")}`;
 }

@@ -4,6 +4,7 @@ import { rightsParameters } from "../../provider/contracts/extension/key-rights"
 import { isRecord, sameValue } from "../../provider/util/values";
 import { adoptedKeyFindings, issuerOf } from "./adopted-keys";
 import { isControlled } from "./controller";
+import { limitsOf, rightsOf, targetsOf } from "./declared-rights";
 import { deletedOrReplacedUrns, retainingOption, type RetainingOption } from "./deletion";
 import type { Category, Finding } from "./finding";
 import { holdersIn, type HoldersOf } from "./key-holders";
@@ -19,6 +20,7 @@ import {
 } from "./old-keys";
 import type { PlannedState, PlannedStep } from "./preview";
 import {
+  dataId,
   driverOf,
   grantsAtCreate,
   hasCredentials,
@@ -268,7 +270,9 @@ function finding(
   const account = readableText(state, "accountId", "name");
   const target = readableText(state, "bucketName", "deploymentName", "bucketId", "deploymentId");
   const noun = nounOf(step);
-  const subject = target === undefined ? `its ${noun}` : `${noun} ${target}`;
+  const bare = target === undefined ? `its ${noun}` : `${noun} ${target}`;
+  const subject =
+    category === "credential-minted" && state !== undefined ? describeGrant(step, state, context) : bare;
   const where = secret === undefined ? "the resource's outputs" : `Secret ${secret}`;
   const named = account === undefined ? "an account" : `account ${account}`;
   const revoked =
@@ -290,6 +294,28 @@ function finding(
     why: explain(step, category, context),
     ...(secret === undefined ? {} : { secret }),
   };
+}
+
+/** The buckets of a new account with its rights, such as `bucket photos (read) and bucket logs (write)`. */
+function describeGrant(step: PlannedStep, state: PlannedState, { stepsByUrn }: PreviewContext): string {
+  const key = { ...step, state, isKnown: true };
+  const used = state.links.dependsOn
+    .flatMap((urn) => stepsByUrn.get(urn) ?? [])
+    .filter((data) => isData(data) && data.op !== "refresh")
+    .flatMap((data) => (data.after === undefined ? [] : { ...data, state: data.after }));
+  const targets = isData(step) ? [[rightsOf(key), key] as const] : targetsOf(key, used);
+  return targets
+    .map(([rights, data]) => {
+      const name =
+        typeof data === "string"
+          ? data
+          : dataId({
+              name: data.name,
+              before: (data.op === "replace" ? undefined : data.before) ?? data.state,
+            });
+      return `${nounOf(step)} ${name} (${[rights, ...limitsOf(key)].join("; ")})`;
+    })
+    .join(" and ");
 }
 
 const retentionReasons: Readonly<Record<RetentionCause, string>> = {

@@ -1,10 +1,8 @@
-import type { Finding } from "./finding";
+import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, dataKindOf, isData, nounOf, reasonOf, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
-
-type Effect = Pick<Finding, "category" | "what" | "why">;
 
 /** Reports an application that moves to another database, and a database whose tables lose their protection. */
 export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
@@ -40,7 +38,8 @@ function move(step: PlannedStep, id: string): Effect[] {
   return [{ category: "workload-disrupted", what, why: reasonOf(step) }];
 }
 
-function lostProtection(subject: string, before: PlannedState, { inputs }: PlannedState): Effect[] {
+/** Reports tables that a deletion newly drops. @param subject Such as `database orders`. */
+export function lostProtection(subject: string, before: PlannedState, { inputs }: PlannedState): Effect[] {
   const stored = knownProperties(before);
   // After a failed update, the state has the new value, and the record may have either.
   const isApplied = ![stored["__pendingParameters"]].flat().includes("onDelete");

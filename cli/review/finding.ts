@@ -34,13 +34,16 @@ export interface Finding {
   readonly what: string;
   readonly why: string;
   readonly driver: string;
-  /** Name of the bucket, deployment or account, or `<kind>/<name>` of a workload, as `--allow` accepts it. */
+  /** Name of the bucket, deployment, account or class, or `<kind>/<name>` of a workload, as `--allow` accepts it. */
   readonly object: string;
   /** The deletion policy, if it is relevant and visible. */
   readonly policy?: string;
   /** `<namespace>/<name>` of the Secret with the credentials, if there is one. */
   readonly secret?: string;
 }
+
+/** A finding without the resource that it belongs to. */
+export type Effect = Pick<Finding, "category" | "what" | "why" | "policy">;
 
 /** A finding with the context that its reader needs. */
 export interface ReportedFinding extends Finding {

@@ -3,7 +3,7 @@ import { isWiderPolicy } from "../../policy/resources/wider-policy";
 import { canonical, isRecord } from "../../provider/util/values";
 import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import { daysText } from "./expiry";
-import type { Finding } from "./finding";
+import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedStep } from "./preview";
 import { dataId, subjectOf } from "./resources";
@@ -54,14 +54,32 @@ export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
     const { before } = step.op === "create" ? (previousOwners(step)[0] ?? step) : step;
     if (step.op === "replace" || before === undefined || isFailedCreate(before)) return [];
     const isOpened = moreAnonymousAccess(step, steps) !== undefined;
-    return riskyParameters.flatMap((parameter) =>
-      // Already reported as anonymous access.
-      parameter.key === "bucketPolicy" && isOpened ? [] : findingOf({ ...step, before }, parameter),
-    );
+    const object = dataId({ before, name: step.name });
+    return parameterEffects(`bucket ${object}`, { ...step, before }, isOpened).map((effect) => ({
+      ...effect,
+      ...subjectOf(step, before),
+      object,
+    }));
   });
 }
 
-function findingOf(step: PlannedStep, { key, category, what, isRisky, change }: RiskyParameter): Finding[] {
+/**
+ * Reports risky changes to the parameters of a step.
+ *
+ * @param subject Such as `bucket photos`.
+ * @param isOpened Its policy is already reported as anonymous access.
+ */
+export function parameterEffects(subject: string, step: PlannedStep, isOpened: boolean): Effect[] {
+  return riskyParameters
+    .filter(({ key }) => key !== "bucketPolicy" || !isOpened)
+    .flatMap((parameter) => effectOf(subject, step, parameter));
+}
+
+function effectOf(
+  subject: string,
+  step: PlannedStep,
+  { key, category, what, isRisky, change }: RiskyParameter,
+): Effect[] {
   const before = step.before === undefined ? undefined : knownProperties(step.before)["parameters"];
   const after = step.after?.inputs["parameters"];
   const value = textIn(after, key);
@@ -70,7 +88,6 @@ function findingOf(step: PlannedStep, { key, category, what, isRisky, change }: 
     textIn(before, key) ?? (key === "bucketPolicy" && isRecord(after) && key in after ? "?" : "");
   if (value !== undefined && !isRisky(previous, value)) return [];
   if (value === undefined && isUnknown(after)) return [];
-  const object = dataId(step);
   const field = isHidden(after) ? "parameters" : `parameters.${key}`;
   const values =
     value === undefined || textIn(before, key) === undefined ? undefined : change?.(previous, value);
@@ -78,9 +95,7 @@ function findingOf(step: PlannedStep, { key, category, what, isRisky, change }: 
   return [
     {
       category,
-      ...subjectOf(step, step.before),
-      object,
-      what: what(`bucket ${object}`, value),
+      what: what(subject, value),
       why: value === undefined ? `the preview does not show ${field}` : changed,
     },
   ];

@@ -9,7 +9,7 @@ import {
   storedOutcome,
   type DataOutcome,
 } from "./deletion";
-import type { Finding } from "./finding";
+import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, isAccess, isAdopted, isData, nounOf, subjectOf } from "./resources";
@@ -66,6 +66,13 @@ function dataProtection(
     }
   }
   return [...lowered.values()];
+}
+
+/** Reports a deletion policy that becomes `Delete`. @param subject Such as `bucket photos`. */
+export function loweredPolicy(subject: string, before: PlannedState, after: PlannedState): Effect[] {
+  const next = plannedOutcome(after);
+  const lowered = mayBeDeleted(next) ? byPolicy(subject, { before, next, isUnchanged: false }) : [];
+  return lowered.map((one) => ({ category: "protection-lowered", ...policyOf(next), ...one }));
 }
 
 function byPolicy(

@@ -1,3 +1,4 @@
+import { classFindings } from "./classes";
 import { normalizeSteps, operatorFindings } from "./controller";
 import { credentialFindings } from "./credentials";
 import { dataFindings } from "./data";
@@ -40,6 +41,7 @@ export function review(planned: readonly PlannedStep[]): Review {
     ...parameterFindings(steps),
     ...settingsFindings(steps),
     ...releasedSettingsFindings(steps),
+    ...classFindings(steps),
     ...credentialFindings(steps),
   ];
   const counts = Map.groupBy(

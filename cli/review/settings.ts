@@ -9,7 +9,7 @@ import {
 } from "../../provider/contracts/extension/setting-table";
 import { moreAnonymousAccess } from "./anonymous";
 import { daysText, soonerExpiries } from "./expiry";
-import type { Category, Finding } from "./finding";
+import type { Category, Effect, Finding } from "./finding";
 import { findBucketUsers } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
 import { appliesSettings, dataId, subjectOf } from "./resources";
@@ -111,6 +111,24 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
   });
 }
 
+/** The settings that a parameter of the same name turns on when a bucket is created. */
+const flagParameters: Readonly<Record<string, RiskySetting>> = {
+  emptyOnDelete: riskySettings.emptyOnDelete,
+  versioning: riskySettings.versioning,
+  objectLock: { ...riskySettings.objectLock, isRisky: riskySettings.versioning.isRisky },
+};
+
+/** Reports risky changes to those parameters. @param subject Such as `bucket photos`. */
+export function flagEffects(subject: string, before: PlannedState, after: PlannedState): Effect[] {
+  return Object.entries(flagParameters).flatMap(([key, { category, what, isRisky }]) => {
+    const path = `parameters.${key}`;
+    const [previous, next] = [before, after].map(({ inputs }) => flagAt(inputs, path));
+    return isRisky(previous, next)
+      ? { category, what: what(subject), why: reasonFor(path, previous, next, flagChange) }
+      : [];
+  });
+}
+
 /** `publicRead` also replaces the policy. Its own statement is reported as anonymous access. */
 function declaredValue(properties: unknown, key: RiskyField): unknown {
   const hasPolicy = key === "policy" && hiddenOrValue(properties, "settings.publicRead") !== undefined;
@@ -163,8 +181,11 @@ function storedValue(key: RiskyField, states: readonly Properties[], isAdopted: 
 /** The value that a setting has through the parameters. */
 function parameterValue(key: RiskyField, properties: Properties | undefined): unknown {
   if (key === "policy") return hiddenOrValue(properties, "parameters.bucketPolicy");
-  if (key !== "emptyOnDelete") return undefined;
-  const value = hiddenOrValue(properties, "parameters.emptyOnDelete");
+  return key === "emptyOnDelete" ? flagAt(properties, "parameters.emptyOnDelete") : undefined;
+}
+
+function flagAt(properties: Properties | undefined, path: string): unknown {
+  const value = hiddenOrValue(properties, path);
   return isHidden(value) ? value : value === "true";
 }
 

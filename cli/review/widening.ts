@@ -1,18 +1,18 @@
-import { isRecord, readList } from "../../provider/util/values";
+import { isRecord, readList, readRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
 import type { Finding } from "./finding";
 import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
-import { subjectOf } from "./resources";
+import { isAccess, subjectOf } from "./resources";
 import { otherServiceAccount } from "./service-account";
 import { widerRights } from "./rights";
-import { containsHidden, readable, readableText } from "./values";
+import { containsHidden, hiddenOrValue, isUnknown, readable, readableText } from "./values";
 
 /** Reports more anonymous access, wider access modes and additional permitted namespaces. */
 export function wideningFindings(steps: readonly PlannedStep[]): Finding[] {
   return steps.flatMap((step) => [
     ...anonymousFindings(step, steps),
-    ...modeFindings(step),
+    ...modeFindings(withoutClassLookup(step, steps)),
     ...namespaceFindings(step),
   ]);
 }
@@ -28,6 +28,32 @@ function anonymousFindings(step: PlannedStep, steps: readonly PlannedStep[]): Fi
       why: step.op === "create" ? "added to the program" : `previously ${previous}`,
     },
   ];
+}
+
+/**
+ * Fills in what a preview hides while an access reads its class from the cluster again. The ServiceAccount is on the
+ * access's object. A class of the same name counts as unchanged, because an edit is reviewed in the class's stack.
+ */
+function withoutClassLookup(step: PlannedStep, steps: readonly PlannedStep[]): PlannedStep {
+  const { before, after } = step;
+  if (!isAccess(step) || !before || !after || !isUnknown(after.inputs["authenticationType"])) return step;
+  const [previous, next] = [before, after].map(({ inputs }) =>
+    readable(inputs["bucketAccessClassName"] ?? inputs["deploymentAccessClassName"]),
+  );
+  if (next === undefined) return step;
+  const { authenticationType, parameters } = (previous === next ? before : after).inputs;
+  const object = steps.findLast(
+    (other) => /^kubernetes:.*Access$/.test(other.type) && other.after?.links.parent === after.links.parent,
+  );
+  const serviceAccountName =
+    object === undefined
+      ? hiddenOrValue(before.inputs, "objects.serviceAccountName")
+      : hiddenOrValue(object.after?.inputs, "spec.serviceAccountName");
+  const objects = { ...readRecord(after.inputs["objects"]), serviceAccountName };
+  return {
+    ...step,
+    after: { ...after, inputs: { ...after.inputs, authenticationType, parameters, objects } },
+  };
 }
 
 function modeFindings(step: PlannedStep): Finding[] {

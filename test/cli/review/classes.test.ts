@@ -1,0 +1,106 @@
+import assert from "node:assert/strict";
+import { withoutAllowed } from "../../../cli/review/allowed";
+import { findingsOf, languages, step, unknownText } from "./steps";
+
+const bucketClass = "kubernetes:objectstorage.k8s.io/v1alpha1:BucketClass";
+const accessClass = "kubernetes:objectstorage.k8s.io/v1alpha1:BucketAccessClass";
+const databaseClass = "kubernetes:platform.plural.sh/v1alpha1:DeploymentClass";
+const loginClass = "kubernetes:platform.plural.sh/v1alpha1:DeploymentAccessClass";
+const storageClass = "kubernetes:storage.k8s.io/v1:StorageClass";
+
+const gold = { metadata: { name: "gold" }, provisioner: "ceph.rook.io/bucket" };
+const edit = (type: string, before: object, after: object) =>
+  step(
+    type === storageClass ? "replace" : "update",
+    type,
+    "c",
+    { ...gold, ...before },
+    { ...gold, ...after },
+  );
+const categories = (...steps: object[]) => findingsOf(...steps).map(({ category }) => category);
+const of = (parameters: unknown) => ({ parameters });
+
+const expiry = JSON.stringify({ Rules: [{ Status: "Enabled", Expiration: { Days: 1 } }] });
+const policy = (Principal: unknown) =>
+  JSON.stringify({ Statement: [{ Effect: "Allow", Principal, Action: "s3:GetObject", Resource: "*" }] });
+const readOnly = of({ accessMode: "ro" });
+
+describe("the review of a class", () => {
+  const buckets = [bucketClass, storageClass];
+  const keys = [accessClass, storageClass];
+  const edits: [types: string[], safe: object, risky: object, category: string, scope: string][] = [
+    [keys, readOnly, of({ accessMode: "rw" }), "access-widening", "next rotation"],
+    [keys, of({ prefix: "a/" }), {}, "access-widening", "next rotation"],
+    [keys, of({ allowDelete: "false" }), {}, "access-widening", "next rotation"],
+    [[loginClass], of({ mode: "readonly" }), {}, "access-widening", "next rotation"],
+    [
+      [bucketClass, databaseClass],
+      { deletionPolicy: "Retain" },
+      { deletionPolicy: "Delete" },
+      "protection-lowered",
+      "new",
+    ],
+    [[storageClass], { reclaimPolicy: "Retain" }, {}, "protection-lowered", "with Rook, to existing"],
+    [buckets, {}, of({ emptyOnDelete: "true" }), "protection-lowered", "new buckets"],
+    [buckets, of({ versioning: "true" }), {}, "protection-lowered", "new buckets"],
+    [buckets, of({ objectLock: "true" }), {}, "protection-lowered", "new buckets"],
+    [buckets, {}, of({ bucketLifecycle: expiry }), "data-loss", "new buckets"],
+    [buckets, {}, of({ bucketPolicy: policy("*") }), "access-widening", "new buckets"],
+    [
+      buckets,
+      {},
+      of({ bucketPolicy: policy({ AWS: "arn:aws:iam:::user/a" }) }),
+      "access-widening",
+      "new buckets",
+    ],
+    [[databaseClass], {}, of({ onDelete: "drop" }), "protection-lowered", "new deployments"],
+    [[storageClass], {}, of({ bucketName: "payroll" }), "access-widening", "new claims"],
+  ];
+  for (const [types, safe, risky, category, scope] of edits) {
+    it(`reports ${JSON.stringify(safe)} → ${JSON.stringify(risky)}, but not the reverse or a new class`, () => {
+      for (const type of types) {
+        const findings = findingsOf(edit(type, safe, risky));
+        assert.deepEqual(
+          findings.map((one) => [one.category, one.object]),
+          [[category, "gold"]],
+        );
+        assert.match(findings[0]?.what ?? "", new RegExp(`applies to .*${scope}.*other stacks`));
+        assert.deepEqual(categories(edit(type, risky, safe)), []);
+        assert.deepEqual(categories(edit(type, risky, risky)), []);
+        assert.deepEqual(categories(step("create", type, "c", undefined, { ...gold, ...risky })), []);
+      }
+    });
+  }
+
+  it("follows the object's name, not the resource's", () => {
+    const removed = step("delete", accessClass, "old", { ...gold, ...readOnly });
+    assert.deepEqual(categories(step("create", accessClass, "new", undefined, gold), removed), [
+      "access-widening",
+    ]);
+    assert.deepEqual(categories(edit(storageClass, readOnly, { metadata: { name: "silver" } })), []);
+  });
+
+  it("counts hidden parameters as the worst case, unless they are unchanged", () => {
+    assert.deepEqual(categories(edit(accessClass, readOnly, of(unknownText))), ["access-widening"]);
+    assert.ok(categories(edit(bucketClass, {}, of(unknownText))).includes("data-loss"));
+    const secret = edit(accessClass, of("[secret]"), of("[secret]"));
+    assert.deepEqual(categories({ ...secret, detailedDiff: { "parameters.a": {} } }), ["access-widening"]);
+    assert.deepEqual(categories({ ...secret, detailedDiff: { "metadata.labels": {} } }), []);
+  });
+
+  it("ignores a StorageClass for volumes", () => {
+    const volumes = { provisioner: "ebs.csi.aws.com" };
+    assert.deepEqual(categories(edit(storageClass, { ...volumes, reclaimPolicy: "Retain" }, volumes)), []);
+  });
+
+  it("is allowed separately from a bucket of the same name", () => {
+    const findings = findingsOf(
+      step("delete", languages.TypeScript("Bucket"), "b", { name: "gold", deletionPolicy: "Delete" }),
+      edit(bucketClass, { driverName: "db.example.com" }, of({ bucketLifecycle: expiry })),
+    );
+    const left = (entry: string) => withoutAllowed(findings, [entry]).left.map(({ resource }) => resource);
+    assert.deepEqual(left("gold"), ["Bucket b", "BucketClass c"]);
+    assert.deepEqual(left("BucketClass/gold"), ["Bucket b"]);
+    assert.deepEqual(left("data-loss:gold@db.example.com"), ["BucketClass c"]);
+  });
+});
