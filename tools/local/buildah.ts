@@ -9,11 +9,11 @@ import { cacheFolder } from "../toolchain/cache-folder";
 import { mayInstall } from "../toolchain/inside-tests";
 import { ToolUnavailableError } from "../toolchain/provide-tool";
 
+const run = promisify(execFile);
+
 interface Buildah {
   readonly version: string;
   readonly path: string;
-  /** Finds the libraries that the system lacks. */
-  readonly env: Readonly<Record<string, string>>;
 }
 
 /**
@@ -32,7 +32,7 @@ export async function provideBuildah(): Promise<Buildah & { readonly source: str
   try {
     await addEntry(entry, {
       find: async () => (await find())?.path,
-      make: (folder) => unpackPackages(folder, ["buildah"]),
+      make: (folder) => unpack(folder, entry),
       onWait: () => undefined,
     });
     return { ...(await programIn(entry)), source: "apt" };
@@ -44,10 +44,16 @@ export async function provideBuildah(): Promise<Buildah & { readonly source: str
   }
 }
 
+/** buildah starts itself without its environment, so the program must name the libraries that the system lacks. */
+async function unpack(folder: string, entry: string): Promise<void> {
+  await unpackPackages(folder, ["buildah", "patchelf"]);
+  const libraries = ["usr/lib", "lib"].map((lib) => join(entry, lib, `${machine()}-linux-gnu`)).join(":");
+  const bin = join(folder, "usr", "bin");
+  await run(join(bin, "patchelf"), ["--force-rpath", "--set-rpath", libraries, join(bin, "buildah")]);
+}
+
 async function programIn(root: string): Promise<Buildah> {
   const path = join(root, "usr", "bin", "buildah");
-  const libraries = ["usr/lib", "lib"].map((folder) => join(root, folder, `${machine()}-linux-gnu`));
-  const env = { LD_LIBRARY_PATH: libraries.join(":") };
-  const { stdout } = await promisify(execFile)(path, ["--version"], { env: { ...process.env, ...env } });
-  return { path, env, version: /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? "unknown" };
+  const { stdout } = await run(path, ["--version"]);
+  return { path, version: /\d+\.\d+\.\d+/.exec(stdout)?.[0] ?? "unknown" };
 }

@@ -31,7 +31,7 @@ export async function buildDriverImage(name: string, folder: string): Promise<st
       `--tag=docker-archive:${archive}:${name}`,
       context,
     ],
-    { cwd: folder, env: { ...process.env, ...buildah.env, TMPDIR: folder } },
+    { cwd: folder, env: { ...process.env, TMPDIR: folder } },
   );
   assert.equal(code, 0, text);
   return archive;
