@@ -5,7 +5,15 @@ import { withCode } from "../util/errors";
 type Options = pulumi.ComponentResourceOptions & pulumi.CustomResourceOptions;
 
 /** Why each option has no effect, and what to do instead. */
-export type IgnoredOptions = Readonly<Partial<Record<keyof Options | `hooks.${Hook}`, string>>>;
+export type IgnoredOptions = Readonly<
+  Partial<Record<keyof Options | `hooks.${Hook}`, string | PartlyIgnored>>
+>;
+
+/** An option that has no effect only within `scope`. */
+interface PartlyIgnored {
+  readonly scope: string;
+  readonly advice: string;
+}
 
 type Hook = keyof pulumi.ResourceHookBinding;
 
@@ -22,7 +30,12 @@ export const ignoredByDynamicResources: IgnoredOptions = {
   ...ignoredEverywhere,
   version: noPlugin,
   pluginDownloadURL: noPlugin,
-  replaceOnChanges: "An input that changes in place is still updated in place. Use replacementTrigger.",
+  replaceOnChanges: {
+    scope: "on an input that changes in place",
+    advice:
+      'But "*" replaces the resource after a failed create or update, and with any value a Bucket or Deployment is ' +
+      "deleted before its replacement is created. Remove the option, and use replacementTrigger.",
+  },
 };
 
 /**
@@ -32,11 +45,12 @@ export const ignoredByDynamicResources: IgnoredOptions = {
  * @param subject The resource's type and name.
  */
 export function warnOfIgnoredOptions(subject: string, opts: Options, ignored: IgnoredOptions): void {
-  for (const [path, advice] of Object.entries(ignored)) {
+  for (const [path, reason] of Object.entries(ignored)) {
     const [option = "", hook] = path.split(".");
     const value: unknown = hook === undefined ? Reflect.get(opts, option) : opts.hooks?.[hook as Hook];
     if (option === "replacementTrigger" ? (value ?? null) === null : isEmpty(value)) continue;
-    const text = `${subject}: the option ${path} has no effect. ${advice} See docs/resource-options.md.`;
+    const rest = typeof reason === "string" ? `. ${reason}` : ` ${reason.scope}. ${reason.advice}`;
+    const text = `${subject}: the option ${path} has no effect${rest} See docs/resource-options.md.`;
     void pulumi.log.warn(withCode("OptionIgnored", text));
   }
 }

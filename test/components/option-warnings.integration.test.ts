@@ -126,6 +126,13 @@ describe("an option without effect", () => {
     }
   });
 
+  it("has a warning that names the remaining effects, if it is replaceOnChanges on a core resource", async () => {
+    for (const { what, warnings } of await warningsWith(() => ({ replaceOnChanges: ["*"] }))) {
+      const expected = isComponent(what) ? /has no effect\. / : /has no effect on an input .*"\*" replaces/;
+      assert.match(warnings.join(), expected, what);
+    }
+  });
+
   it("causes none if it is empty, as other languages send it", async () => {
     const empty = { customTimeouts: { create: "" }, replaceOnChanges: [], hooks: { beforeDelete: [] } };
     const found = await warningsWith(() => ({ ...empty, replacementTrigger: null, version: "" }));
