@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "../../provider/pulumi/program-error";
 import { withCode } from "../../provider/util/errors";
 import { isRecord } from "../../provider/util/values";
 import { isDefaultCaFolder } from "../secrets/database-keys";
@@ -38,7 +39,7 @@ export interface PodInputs {
  */
 export function podInputs(components: readonly AppComponent[], options: PodInputsOptions = {}): PodInputs {
   const problem = componentsProblem(components) ?? optionsProblem(options);
-  if (problem !== undefined) throw new pulumi.RunError(withCode("InvalidArgument", `podInputs: ${problem}`));
+  if (problem !== undefined) throw new ProgramError(withCode("InvalidArgument", `podInputs: ${problem}`));
   // Kubernetes rejects a repeated volume.
   const sources: (AppComponent & Partial<PodInputs>)[] = [...new Set(components)];
   const annotations = [pulumi.output(options.annotations), ...sources.map((source) => source.podAnnotations)];

@@ -97,17 +97,21 @@ export function workloadSecret(
         throw new LayoutError(`${variables[index] ?? "BUCKET_NAME"} has no value. ${unknownNameAdvice}`);
       },
     );
-    const base = derive([allNames, credentials, args.pathStyle], ([names, known, pathStyle]) => {
-      const [bucketId = ""] = names;
-      return {
-        ...extraKeys(
-          ["aws-environment", "path-style"],
-          { bucketId, credentials: known, authenticationType: keyless ? "IAM" : "Key" },
-          pathStyle,
-        ),
-        ...Object.fromEntries(variables.map((variable, index) => [variable, names[index] ?? ""])),
-      };
-    });
+    const base = validateInput<[string[], Credentials, boolean | undefined], Record<string, string>>(
+      scope,
+      [allNames, credentials, args.pathStyle],
+      ([names, known, pathStyle]) => {
+        const [bucketId = ""] = names;
+        return {
+          ...extraKeys(
+            ["aws-environment", "path-style"],
+            { bucketId, credentials: known, authenticationType: keyless ? "IAM" : "Key" },
+            pathStyle,
+          ),
+          ...Object.fromEntries(variables.map((variable, index) => [variable, names[index] ?? ""])),
+        };
+      },
+    );
     const connection = () => s3Connection(grant.bucketName, credentials, grant.prefix);
     const customized = customize({ data: base, checksum: pulumi.output(null), connection });
     const data = withDriverKeys(customized.data, credentials);

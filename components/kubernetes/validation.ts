@@ -7,6 +7,7 @@ import { namespaceProblem, objectNameProblem } from "../../provider/kubernetes/n
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { CosiError, withCode, type ErrorCode } from "../../provider/util/errors";
 import type { NamedComponent } from "./custom-resource";
+import { printOnlyMessage } from "../../provider/pulumi/program-error";
 import { derive } from "../../provider/pulumi/derive";
 
 /** An invalid value. {@link validateInput} and {@link validateNow} add the component to the message. */
@@ -29,9 +30,7 @@ export class InvalidArgumentError extends pulumi.ResourceError {
   ) {
     super(withCode(code, `${component.constructor.name} ${name}: ${problem}`), component, true);
     this.name = "InvalidArgumentError";
-    // Pulumi would prefix it with "error serializing property" and an input of a child that users never wrote.
-    const { message } = this;
-    Object.defineProperty(this, "message", { get: () => message, set: () => undefined });
+    printOnlyMessage(this);
   }
 
   /** Pulumi inspects every error. Inspecting the component and all its resources would take minutes. */

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import * as path from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "./program-error";
 import { withCode } from "../util/errors";
 import { packageTarball, packageVersion } from "../util/package-info";
 import { readRecord } from "../util/values";
@@ -50,7 +51,7 @@ export function checkInstallation(resource: string): void {
   const problem = role === undefined ? undefined : installationProblem();
   if (problem !== undefined) {
     const message = withCode("IncompleteInstallation", `${resource}: ${problem.text}`);
-    if (problem.isMissing && role === "component package") throw new pulumi.RunError(message);
+    if (problem.isMissing && role === "component package") throw new ProgramError(message);
     void pulumi.log.warn(message);
   }
   isChecked = true;

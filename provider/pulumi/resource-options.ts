@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "./program-error";
 import { companionOf } from "./internal-properties";
 import { withCode } from "../util/errors";
 
@@ -9,7 +10,7 @@ export function rejectDeletedWith(
   opts: pulumi.ResourceOptions | undefined,
 ): void {
   if (opts?.deletedWith === undefined) return;
-  throw new pulumi.RunError(
+  throw new ProgramError(
     withCode(
       "UnsupportedOption",
       `${type} ${name}: the deletedWith option is not supported. Pulumi would skip the driver call and leave ` +

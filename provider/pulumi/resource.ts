@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "./program-error";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { conflictInput } from "./cluster-conflict";
 import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
@@ -42,7 +43,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     opts: pulumi.CustomResourceOptions | undefined,
   ) {
     if (opts?.import !== undefined) {
-      throw new pulumi.RunError(
+      throw new ProgramError(
         withCode(
           "UnsupportedOption",
           `${type} ${name}: cannot import ${JSON.stringify(opts.import)}, because Pulumi cannot import dynamic ` +

@@ -8,7 +8,7 @@ import {
   suggestName,
   wrongType,
 } from "./value-problems";
-import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "../program-error";
 import described from "./argument-types.json";
 import { withCode } from "../../util/errors";
 
@@ -74,5 +74,5 @@ const types: DescribedArguments = described;
 export function requireArguments(type: keyof typeof described, name: string, args: unknown): void {
   const problem = argumentsProblem(types[type], args);
   if (problem !== undefined)
-    throw new pulumi.RunError(withCode("InvalidArgument", `${type} ${name}: ${problem}`));
+    throw new ProgramError(withCode("InvalidArgument", `${type} ${name}: ${problem}`));
 }

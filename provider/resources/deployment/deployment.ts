@@ -1,4 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "../../pulumi/program-error";
 import type { DeletionPolicy } from "../bucket/state";
 import type { BucketInfo } from "../../contracts/contract";
 import type { DatabaseSettings } from "../../contracts/extension/database-settings";
@@ -184,7 +185,7 @@ export class Deployment extends DynamicResource {
 /** DEP-003: an input and its alias are mutually exclusive. */
 function rejectBoth(resource: string, name: string, value: unknown, alias: string, other: unknown): void {
   if (value === undefined || other === undefined) return;
-  throw new pulumi.RunError(
+  throw new ProgramError(
     withCode(
       "InvalidArgument",
       `Deployment ${resource}: ${name} and ${alias} are aliases. Set only one of them.`,
