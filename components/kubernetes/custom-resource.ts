@@ -181,12 +181,12 @@ export function customResource(
     "pulumi.com/patchForce": "true",
     ...(exclusiveFields === true ? { "pulumi.com/patchFieldManager": programManager } : {}),
   });
-  const metadata = metadataOutput({
+  const identity = {
     name,
     ...(namespace === undefined ? { crdsId: installation.crds.id } : { namespace }),
-    ...scope.metadata,
     managed,
-  });
+  };
+  const metadata = metadataOutput({ ...identity, ...scope.metadata });
   const { apiVersion, kind } = guard.kind;
   const opts = {
     parent: component,
@@ -194,7 +194,7 @@ export function customResource(
     ...ignoreChangesFor(scope, argumentPaths(fields)),
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
     deleteBeforeReplace: true,
-    transformations: [mergingMetadata(scope, managed), ...transformations],
+    transformations: [mergingMetadata(scope, managed, identity), ...transformations],
     customTimeouts: { delete: deleteTimeout },
     ...(provider === undefined ? {} : { provider }),
   };

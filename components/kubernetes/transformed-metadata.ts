@@ -6,7 +6,8 @@
  * name or namespace would replace the claim. Objects that dynamic resources write match no such transformation.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { wrapTransformations } from "../../provider/pulumi/sdk-workarounds";
+import { dependenciesOf, withDependencies } from "../../provider/pulumi/derive";
+import { appendTransformation, wrapTransformations } from "../../provider/pulumi/sdk-workarounds";
 import { withCode } from "../../provider/util/errors";
 import { split } from "../../provider/util/select";
 import { readRecord, sameValue } from "../../provider/util/values";
@@ -18,12 +19,18 @@ const maps = ["labels", "annotations"] as const;
  * Must be the first transformation of a custom resource.
  *
  * @param managed The package's annotations, which no transformation can override.
+ * @param identity The inputs of `metadata` whose replacement must replace the object.
  */
 export function mergingMetadata(
   named: NamedComponent,
   managed: pulumi.Output<Readonly<Record<string, string>>>,
+  identity: object,
 ): pulumi.ResourceTransformation {
+  let hasRun = false;
   return ({ resource }) => {
+    // Children inherit the transformation.
+    if (hasRun) return undefined;
+    hasRun = true;
     wrapTransformations(resource, (transformation) => (args) => {
       const given: unknown = args.props["metadata"];
       if (!pulumi.Output.isInstance(given)) return transformation(args);
@@ -48,7 +55,22 @@ export function mergingMetadata(
       const metadata = added.length === 0 ? edited : withAdded(edited, added, managed);
       return { props: { ...props, metadata }, opts };
     });
+    appendTransformation(resource, replacedOnlyWith(identity));
     return undefined;
+  };
+}
+
+/**
+ * Before Pulumi deletes a resource to replace it, it deletes every object whose `metadata` depends on that resource,
+ * because the name might change. The sources of labels and annotations therefore move to `dependsOn`.
+ */
+function replacedOnlyWith(identity: object): pulumi.ResourceTransformation {
+  return ({ props, opts }) => {
+    const metadata: unknown = props["metadata"];
+    return {
+      props: { ...props, metadata: withDependencies(metadata, dependenciesOf(identity)) },
+      opts: pulumi.mergeOptions(opts, { dependsOn: dependenciesOf(metadata) }),
+    };
   };
 }
 

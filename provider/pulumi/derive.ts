@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { isUnknown } from "@pulumi/pulumi/output";
+import { isRecord, mapValues } from "../util/values";
 import { createOutput, internalsOf } from "./sdk-workarounds";
 
 /** What the outputs in an input contribute besides their values. */
@@ -49,6 +50,29 @@ export async function resolveInput<Input>(
   const marks = noMarks();
   const value = (await resolve(input, marks)) as pulumi.Unwrap<Input>;
   return { value: marks.isKnown ? value : undefined, isSecret: marks.isSecret };
+}
+
+/** The resources that the outputs in an input depend on. */
+export async function dependenciesOf(input: unknown): Promise<pulumi.Resource[]> {
+  const marks = noMarks();
+  await resolve(input, marks);
+  return [...marks.resources];
+}
+
+/** Copies an input, and makes each output in it depend only on `resources`. Each stays as known and as secret as it is. */
+export function withDependencies<Input>(input: Input, resources: Promise<pulumi.Resource[]>): Input {
+  const copy = (part: unknown): unknown => {
+    if (part instanceof Promise) return part.then(copy);
+    if (pulumi.Output.isInstance(part)) {
+      const output = internalsOf(part);
+      return createOutput([], output.promise(true).then(copy), output.isKnown, output.isSecret, resources);
+    }
+    if (Array.isArray(part)) return part.map(copy);
+    return isRecord(part) && !isUnknown(part) && !pulumi.Resource.isInstance(part)
+      ? mapValues(part, copy)
+      : part;
+  };
+  return copy(input) as Input;
 }
 
 function noMarks(): Marks {

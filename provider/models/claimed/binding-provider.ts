@@ -164,7 +164,9 @@ export function bindingProvider<Own extends object>(
     diff(_id, olds, news) {
       recordBucket("diff", olds);
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
-      if (!sameValue(olds.bucketClass?.name, news.bucketClass?.name)) replaces.push("bucketClass");
+      // The whole class is unknown if Pulumi deletes the source of one field first, such as that of its policy.
+      if (!isUnknown(news.bucketClass) && !sameValue(olds.bucketClass?.name, news.bucketClass?.name))
+        replaces.push("bucketClass");
       const requested = kind.requestedName?.(news) ?? olds.bucketName;
       if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
       const isUnnamed = kind.requestedName?.(olds) !== undefined && kind.requestedName(news) === undefined;

@@ -98,7 +98,8 @@ export function createProvider(ctx: RunContext) {
       const named = isRecord(news.bucketRequest) && !containsUnknown(news.bucketRequest);
       if (named && !sameValue(olds.bucketRequest, news.bucketRequest)) replaces.push("bucketRequest");
       const [before, after] = [classNameOf(olds), classNameOf(news)];
-      if (!isUnknown(after) && before !== after) replaces.push("accessClass");
+      // The whole class is unknown if Pulumi deletes the source of one field first.
+      if (!isUnknown(news.accessClass) && !isUnknown(after) && before !== after) replaces.push("accessClass");
       // A create that failed before the BucketAccess existed has a placeholder id, and an update cannot change an
       // id.
       if (olds.accessUid === "" && !replaces.includes("request")) replaces.push("request");

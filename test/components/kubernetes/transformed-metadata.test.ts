@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import * as cosi from "../../../index";
-import { readRecord } from "../../../provider/util/values";
+import { isSecretOutput, readRecord } from "../../../provider/util/values";
 import { everyComponent } from "../../support/programs/components/every-component";
 import { only, run, type Answer } from "../objectstorage/mocks";
 
@@ -19,6 +20,13 @@ const namedDriver: Answer = ({ type, name, inputs }) =>
     ? { id: name, state: { driverName: "s3.example.com", seed: "seed", ...readRecord(inputs) } }
     : undefined;
 
+function transformationOf(edit: Edit): pulumi.ResourceTransformation {
+  return ({ type, props, opts }) => {
+    const metadata = type.startsWith("kubernetes:") ? edit(props["metadata"] as Metadata) : undefined;
+    return metadata === undefined ? undefined : { props: { ...props, metadata }, opts };
+  };
+}
+
 /** Runs a program whose stack has one transformation of all `kubernetes:` resources for each edit. */
 async function transformed(edits: Edit[], program: () => void) {
   const warnings: string[] = [];
@@ -28,11 +36,7 @@ async function transformed(edits: Edit[], program: () => void) {
   try {
     const registered = await run(
       () => {
-        for (const edit of edits)
-          pulumi.runtime.registerStackTransformation(({ type, props, opts }) => {
-            const metadata = type.startsWith("kubernetes:") ? edit(props["metadata"] as Metadata) : undefined;
-            return metadata === undefined ? undefined : { props: { ...props, metadata }, opts };
-          });
+        for (const edit of edits) pulumi.runtime.registerStackTransformation(transformationOf(edit));
         program();
       },
       { answer: namedDriver },
@@ -53,6 +57,70 @@ async function claimWith(...edits: Edit[]) {
   const objects = registered.filter(({ type }) => type.startsWith("kubernetes:"));
   return { metadata: only(objects, "BucketClaim").inputs["metadata"] as Metadata, warnings };
 }
+
+/** Annotates a claim with a value that derives from a ConfigMap, and returns what the engine gets for the object. */
+async function claimFrom(editWith: (value: pulumi.Output<string>) => Edit) {
+  const requests: RegisterResourceRequest[] = [];
+  await transformed([], () => {
+    const monitor = pulumi.runtime.getMonitor() ?? assert.fail("there is no monitor");
+    const register = monitor.registerResource.bind(monitor);
+    monitor.registerResource = (request, callback) => {
+      if (typeof callback !== "function") throw new Error("a registration has no metadata");
+      requests.push(request);
+      return register(request, callback);
+    };
+    const from = (name: string, value: string) => new k8s.core.v1.ConfigMap(name).id.apply(() => value);
+    const bucketClass = new cosi.objectstorage.BucketClass("gold", {
+      driver: new cosi.Driver("store", { endpoint }),
+    });
+    new cosi.objectstorage.BucketClaim(
+      "photos",
+      {
+        namespace: from("place", namespace),
+        bucketClass,
+        protocols: ["S3"],
+        labels: { app: from("label", "web") },
+      },
+      { transformations: [transformationOf(editWith(pulumi.secret(from("note", "hidden"))))] },
+    );
+  });
+  const request = requests.find((one) => /^kubernetes:.*:BucketClaim$/.test(one.getType())) ?? assert.fail();
+  const configMaps = (urns: string[] = []) =>
+    urns.flatMap((urn) => /ConfigMap::(\w+)$/.exec(urn)?.[1] ?? []).sort();
+  return {
+    inputs: request.getObject()?.toJavaScript(),
+    replacedWith: configMaps(request.getPropertydependenciesMap().get("metadata")?.getUrnsList()),
+    deletedBefore: configMaps(request.getDependenciesList()),
+  };
+}
+
+describe("an annotation from another resource's secret output", () => {
+  const styles: Record<string, (note: pulumi.Output<string>) => Edit> = {
+    "is spread into the metadata": (note) => (own) => ({ ...own, annotations: { note } }),
+    "is assigned": (note) => (own) => void (own.annotations["note"] = note),
+    "is returned from apply": (note) => (own) =>
+      pulumi.output(own).apply((known) => ({ ...known, annotations: { note } })),
+    "is combined with the metadata": (note) => (own) =>
+      pulumi.all([own, note]).apply(([known, value]) => ({ ...known, annotations: { note: value } })),
+    "is in a plain copy": (note) => (own) => ({
+      name: own["name"],
+      namespace: own["namespace"],
+      annotations: { note },
+    }),
+  };
+  for (const [style, editWith] of Object.entries(styles)) {
+    it(`orders the claim's deletion, replaces nothing and stays secret if it ${style}`, async () => {
+      const { inputs, replacedWith, deletedBefore } = await claimFrom(editWith);
+      assert.deepEqual(replacedWith, ["place"]);
+      assert.deepEqual(deletedBefore, ["label", "note", "place"]);
+      assert.match(JSON.stringify(inputs), /hidden/);
+      assert.doesNotMatch(
+        JSON.stringify(inputs, (_key, value: unknown) => (isSecretOutput(value) ? "" : value)),
+        /hidden/,
+      );
+    });
+  }
+});
 
 describe("a transformation of every kubernetes: resource", () => {
   const styles: Record<string, Edit> = {
