@@ -1,7 +1,8 @@
 // Before Pulumi deletes a resource to replace it, it deletes every resource whose inputs depend on it and could be
 // replaced, such as a Deployment. A component's outputs therefore depend only on a resource that is never deleted first.
 import * as pulumi from "@pulumi/pulumi";
-import { dependingOnlyOn, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
+import { dependenciesOf } from "../../provider/pulumi/derive";
+import { dependingOnlyOn, internalsOf, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { WorkloadAnchor } from "../../provider/resources/kubernetes/workload-anchor";
 import type { NamedComponent } from "./custom-resource";
@@ -11,10 +12,13 @@ export type Publish = <T>(output: pulumi.Output<T>) => pulumi.Output<T>;
 
 const sources = new WeakMap<object, pulumi.Output<unknown>>();
 
-/** @param resource Must never be deleted before its replacement is created. */
-export function publishThrough(resource: pulumi.Resource): Publish {
+/**
+ * @param resource Must never be deleted before its replacement is created.
+ * @param failed Further dependencies, which make Pulumi skip the users of the outputs.
+ */
+export function publishThrough(resource: pulumi.Resource, failed?: Promise<pulumi.Resource[]>): Publish {
   return (output) => {
-    const published = dependingOnlyOn(resource, output);
+    const published = dependingOnlyOn(resource, output, failed);
     sources.set(published, output);
     return published;
   };
@@ -32,9 +36,26 @@ export function publishAfter(
 /**
  * For a component without a Secret. Pulumi deletes the dependents of a component's URN before its children. The SDK
  * would turn a dependency on the component itself into dependencies on those children.
+ *
+ * A component never fails, so `--continue-on-error` would update its dependents without the missing values. In an
+ * update in which a value is missing, the outputs therefore also depend on the children that should have provided it.
+ * Publish every output in the constructor, and pass none to a child.
  */
 export function publishThroughUrn(component: pulumi.ComponentResource): Publish {
-  return publishThrough(resourceWithUrn(parentUrn({ parent: component }) ?? ""));
+  const urn = parentUrn({ parent: component });
+  const outputs: pulumi.Output<unknown>[] = [];
+  const failed = pulumi.runtime.isDryRun() ? undefined : urn?.then(() => sourcesOfMissing(outputs));
+  const publish = publishThrough(resourceWithUrn(urn ?? ""), failed);
+  return (output) => {
+    outputs.push(output);
+    return publish(output);
+  };
+}
+
+/** In an update, only the outputs of a failed or skipped resource are unknown. */
+async function sourcesOfMissing(outputs: readonly pulumi.Output<unknown>[]): Promise<pulumi.Resource[]> {
+  const known = await Promise.all(outputs.map((output) => internalsOf(output).isKnown));
+  return dependenciesOf(outputs.filter((_output, index) => !known[index]));
 }
 
 /** Restores the dependencies of a component's output, for a resource of ours that must be replaced along with it. */

@@ -127,16 +127,14 @@ export function withValueOf(
   );
 }
 
-/** The output's value, known and secret as before, with `resource` as its only dependency. */
-export function dependingOnlyOn<T>(resource: pulumi.Resource, output: pulumi.Output<T>): pulumi.Output<T> {
+/** The output's value, known and secret as before, with `resource` and `others` as its only dependencies. */
+export function dependingOnlyOn<T>(
+  resource: pulumi.Resource,
+  output: pulumi.Output<T>,
+  others: Promise<pulumi.Resource[]> = Promise.resolve([]),
+): pulumi.Output<T> {
   const parts = internalsOf(output);
-  return createOutput(
-    resource,
-    parts.promise(true),
-    parts.isKnown,
-    parts.isSecret,
-    Promise.resolve(resource),
-  );
+  return createOutput(resource, parts.promise(true), parts.isKnown, parts.isSecret, others);
 }
 
 /**

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { Result } from "@pulumi/pulumi/proto/resource_pb";
 import * as cosi from "../../index";
 import { stringAt } from "../../provider/kubernetes/fields";
 import { withMocks } from "../../testing/mocks";
@@ -32,8 +33,12 @@ interface Registration {
 
 let makers: ResourceFactory[];
 
-/** Runs a program with mocks, and returns what the SDK sends to the engine, with short URNs. */
-async function registrations(program: () => void): Promise<Registration[]> {
+/**
+ * Runs a program with mocks, and returns what the SDK sends to the engine, with short URNs.
+ *
+ * @param failing The types that fail, as under `--continue-on-error`.
+ */
+async function registrations(program: () => void, failing?: RegExp): Promise<Registration[]> {
   const found: Registration[] = [];
   await pulumi.runtime.setMocks(withMocks(), "shop", "test", false, "organization");
   const monitor = pulumi.runtime.getMonitor() ?? assert.fail("there is no monitor");
@@ -54,7 +59,10 @@ async function registrations(program: () => void): Promise<Registration[]> {
       retain: request.hasRetainondelete() ? request.getRetainondelete() === true : "inherited",
       deletedWith: shortUrn(request.getDeletedwith()),
     });
-    return register(request, callback);
+    return register(request, (error, response) => {
+      const hasFailed = failing?.test(request.getType()) === true;
+      callback(error, hasFailed ? response.setResult(Result.FAIL) : response);
+    });
   };
   await pulumi.runtime.runInPulumiStack(() => {
     makers = everyComponent(cosi);
@@ -208,6 +216,20 @@ describe("the dependencies and options that components register", function () {
       );
     });
   }
+
+  it("make every output of a claim or a static bucket depend on the child that has failed", async () => {
+    const claims = cases.filter(({ through }) => through === "component");
+    const failed = await registrations(() => {
+      for (const { make, name } of claims) consume(name, make(name, {}));
+    }, /dynamic.*:(Bucket|AdminBucket|BucketClaim|Deployment)$/);
+    for (const { title, name } of claims) {
+      const inputs = failed.find(({ urn }) => urn === `Consumer ${name}`)?.inputs ?? {};
+      const published = Object.values(inputs).filter((urns) => urns.includes(`component ${name}`));
+      assert.ok(published.length > 1, title);
+      for (const urns of published)
+        assert.match(urns.join(), new RegExp(`(Bucket|Claim|Deployment) ${name}`), title);
+    }
+  });
 
   it("keep the values and secrecy of outputs", () => {
     const { values } = find("Consumer plain");
