@@ -4,12 +4,9 @@ import * as os from "node:os";
 import * as path from "node:path";
 import { version as sdkVersion } from "@pulumi/pulumi/version";
 import { errorText } from "../provider/util/error-text";
-import { Cluster } from "../test/support/kubernetes/cluster";
 import { benchArguments, usage, type BenchArguments } from "./arguments";
 import { measureScenario, type Sample } from "./measure/scenario";
-import type { Parts } from "./measure/step";
-import { ApiReader } from "./parts/api-reader";
-import { DriverProcess } from "./parts/driver-process";
+import { withServers } from "./parts/servers";
 import { profileOf } from "./profile/profile";
 import { singleTableOf, tableOf, yamlTableOf } from "./report/table";
 import { toolBuilds } from "./report/tool-builds";
@@ -49,21 +46,6 @@ async function main({
   console.log(`Raw measurements: ${results}\n\n${tables.join("\n\n")}\n`);
   console.log(`${runs} on ${machine}, with Node.js ${process.versions.node} and Pulumi SDK ${sdkVersion}.`);
   console.log(await toolBuilds());
-}
-
-/** Runs an action against a new API server and a new driver. */
-async function withServers<Result>(action: (parts: Parts) => Promise<Result>): Promise<Result> {
-  const cluster = await Cluster.start({ controllerManager: false });
-  const driver = await DriverProcess.start();
-  try {
-    await cluster.installDefinitions();
-    await cluster.createNamespace("bench");
-    const { kubeconfig } = cluster.plane;
-    return await action({ kubeconfig, api: new ApiReader(kubeconfig), driver });
-  } finally {
-    await driver.stop();
-    await cluster.stop();
-  }
 }
 
 function given(): BenchArguments | undefined {

@@ -18,14 +18,24 @@ export interface CommandCost {
  * @param variables Added to the stack's environment.
  * @throws Error with the command's output if it fails.
  */
-export async function measure(
+export function measure(
   stack: Stack,
   args: readonly string[],
   variables: Readonly<Record<string, string>> = {},
 ): Promise<CommandCost> {
+  return measureProgram(stack, stack.environment.pulumi, ["--non-interactive", ...args], variables);
+}
+
+/** Like {@link measure}, for any program in the stack's folder. */
+export async function measureProgram(
+  stack: Stack,
+  program: string,
+  args: readonly string[],
+  variables: Readonly<Record<string, string>>,
+): Promise<CommandCost> {
   const startedAt = Date.now();
   const before = performance.now();
-  const cli = spawn(stack.environment.pulumi, ["--non-interactive", ...args], {
+  const cli = spawn(program, args, {
     cwd: stack.folder,
     env: { ...stack.environment.env, ...stack.variables, ...variables },
     stdio: ["ignore", "pipe", "pipe"],
@@ -42,7 +52,7 @@ export async function measure(
   const byRole = tree?.stop();
   if (code !== 0 || byRole === undefined) {
     const text = Buffer.concat(chunks).toString();
-    throw new Error(`pulumi ${args.join(" ")} ended with ${code ?? "a signal"}:\n${text.slice(-20_000)}`);
+    throw new Error(`${program} ${args.join(" ")} ended with ${code ?? "a signal"}:\n${text.slice(-20_000)}`);
   }
   const cpuSeconds = roles.reduce((sum, role) => sum + byRole[role].cpuSeconds, 0);
   return { wallSeconds, cpuSeconds, byRole, startedAt };

@@ -12,7 +12,7 @@ interface Scenario {
 
 export const scenarios = {
   plain: { programs: programNames, commands: ["up", "preview"], variables: withoutCheckpoints },
-  // A preview writes no checkpoints.
+  // An unchanged preview writes no checkpoints.
   checkpoints: { programs: programNames, commands: ["up"], variables: {} },
   large: {
     programs: ["app-buckets", "floor", "untraced-floor"],

@@ -41,6 +41,9 @@ export async function runCommand(command: string, args: readonly string[], root:
       return runScript("bench/main.ts", args, root);
     case "bench:controller":
       return runScript("bench/controller/main.ts", args, root);
+    case "bench:daily":
+      await provideTools(toolsOfBench(process.env));
+      return runScript("bench/daily/main.ts", args, root);
     case "bench:pod":
       await provideTools([...toolsOfBench(process.env), "socat", "minio"]);
       return runScript("bench/pod/main.ts", args, root);

@@ -25,6 +25,7 @@ const COMMANDS = [
   "soak",
   "bench",
   "bench:controller",
+  "bench:daily",
   "bench:pod",
   "bench:refresh",
   "bench:status",
