@@ -22,7 +22,7 @@ export interface KubeconfigContent {
  * @param folder Base of relative paths. Defaults to the working directory.
  */
 export async function parseKubeconfig(text: string, folder?: string): Promise<KubeconfigContent> {
-  const content = text.trim() === "" ? {} : await parseYaml(text);
+  const content = text.trim() === "" ? {} : ((await parseYaml(text)) ?? {});
   if (!isRecord(content)) throw new Error("it is not valid: it has no clusters, users and contexts");
   return {
     currentContext: textOf(content, "current-context"),

@@ -99,18 +99,25 @@ function givenSource(kubeconfig: string, origin: KubeconfigOrigin): Source {
     return { name: configKey ?? "the given kubeconfig", read: () => parseKubeconfig(kubeconfig) };
   }
   const name = `the kubeconfig ${kubeconfig}${configKey === undefined ? "" : ` (${configKey})`}`;
+  // The kubeconfig of a provider defaults to this variable, which can be a list.
+  if (kubeconfig === process.env["KUBECONFIG"] && kubeconfig.includes(path.delimiter))
+    return { name, read: () => readFiles(environmentFiles(), "optional") };
   return { name, read: () => readFiles([expandHome(kubeconfig)], "needed") };
 }
 
 function environmentSources(): readonly Source[] {
   const variable = process.env["KUBECONFIG"] ?? "";
-  const files = variable.split(path.delimiter).filter((file) => file !== "");
+  const files = environmentFiles();
   return [
     files.length === 0
       ? homeSource()
       : { name: `the kubeconfig ${variable} (from KUBECONFIG)`, read: () => readFiles(files, "optional") },
     { name: "the Pod's service account", read: readServiceAccount },
   ];
+}
+
+function environmentFiles(): string[] {
+  return (process.env["KUBECONFIG"] ?? "").split(path.delimiter).filter((file) => file !== "");
 }
 
 function homeSource(): Source {
@@ -127,7 +134,7 @@ async function readFiles(
   for (const file of files) {
     let text: string;
     try {
-      text = await readFile(file, "utf8");
+      text = decode(await readFile(file));
     } catch (error) {
       if (presence === "optional" && errorCode(error) === "ENOENT") continue;
       throw error;
@@ -142,6 +149,12 @@ async function readFiles(
   const merged = mergeKubeconfigs(contents);
   const isEmpty = merged.currentContext === undefined && merged.contexts.size === 0;
   return presence === "optional" && isEmpty ? undefined : merged;
+}
+
+/** Windows PowerShell writes UTF-16, which kubectl recognizes by its byte order mark. */
+function decode(bytes: Buffer): string {
+  const mark = bytes.toString("hex", 0, 2);
+  return new TextDecoder({ fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8").decode(bytes);
 }
 
 /** Like kubectl, validates only the selected context. */

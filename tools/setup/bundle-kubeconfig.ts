@@ -3,9 +3,23 @@ import { isBuiltin } from "node:module";
 import { join } from "node:path";
 import { build, type Plugin } from "esbuild";
 
+/**
+ * `load` reads YAML as kubectl does: only the first document counts, and the last value of a key wins, even if that value
+ * comes from a merge key. The YAML specification, and so the library's own `mergeTag`, would prefer the explicit key.
+ */
 const entry = `
   export { KubeConfig } from "@kubernetes/client-node/dist/config.js";
-  export { load } from "js-yaml";`;
+  import { CORE_SCHEMA, loadAll, mapTag } from "js-yaml";
+  const addPair = (map, key, value) => {
+    if (key !== "<<") return mapTag.addPair(map, key, value);
+    for (const source of [value].flat().reverse()) {
+      if (!mapTag.identify(source)) return "a merge key needs maps";
+      for (const pair of Object.entries(source)) mapTag.addPair(map, ...pair);
+    }
+    return "";
+  };
+  const schema = CORE_SCHEMA.withTags({ ...mapTag, addPair });
+  export const load = (text) => loadAll(text, { schema, json: true })[0];`;
 
 /** Declarations for the parts that are used. They import nothing, because the library is not shipped. */
 const types = `import type { RequestOptions } from "node:https";
