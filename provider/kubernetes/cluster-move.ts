@@ -1,3 +1,5 @@
+import { withCode } from "../util/errors";
+import { isUnknown, nonEmpty } from "../util/values";
 import { RejectedError } from "./kubernetes-error";
 import type { KubernetesTarget } from "./target";
 
@@ -12,7 +14,7 @@ export class OtherClusterError extends RejectedError {
     super(
       "ClusterChanged",
       `The API server ${server} belongs to another cluster than the stack's objects. Its namespace kube-system ` +
-        `has the UID ${found}, but ${recorded} is recorded. Point kubeconfig or context at the recorded cluster. ` +
+        `has the UID ${found}, but ${recorded} is recorded. ` +
         moveAdvice(found),
     );
   }
@@ -31,14 +33,59 @@ export function hasNewIdentifier(
   return typeof before === "string" && typeof now === "string" && before !== now;
 }
 
-/** Explains how to confirm a move to the cluster with this UID. */
-export function moveAdvice(clusterUid: string): string {
+const revokeAdvice =
+  "Then set a new rotation.trigger, which revokes the key that the former cluster still has.";
+
+/** How the objects of an API model stay in their cluster, or move. Without the new cluster's UID, a move needs no confirmation. */
+export function moveAdvice(clusterUid?: string): string {
+  const confirm =
+    clusterUid === undefined
+      ? ""
+      : `call install({ clusterUid: "${clusterUid}" }) of the API model before its first component, with their provider if they have one, `;
   return (
-    "If you removed or reordered clusters in the program, keep their names with install({ resourceName }). " +
-    `If the cluster was rebuilt, call install({ clusterUid: "${clusterUid}" }) of the API model before its first ` +
-    "component and run `pulumi up --refresh`. Buckets and keys are kept. " +
-    replacedProviderAdvice
+    "Pods in the former cluster may use the keys. To stay there, set kubeconfig to that cluster on the components and in " +
+    "install(), or correct the context. If you removed or reordered clusters in the program, keep their names with " +
+    `install({ resourceName }). To move, or if the cluster was rebuilt, check the former cluster's Pods, ${confirm}` +
+    `and run \`pulumi up --refresh\`. In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
+    `In controller mode, the data stays behind, and the claims get new, empty buckets. ${replacedProviderAdvice}`
   );
+}
+
+/** The same for the Secret of an app component that has a `driver`. */
+export function secretMoveAdvice(clusterUid?: string): string {
+  const confirm = clusterUid === undefined ? "" : `set clusterUid: "${clusterUid}" on the component, `;
+  return (
+    "Pods in the former cluster may use the key. To stay there, set the component's kubeconfig to that cluster, or correct " +
+    `the context. To move, check the former cluster's Pods, ${confirm}and run \`pulumi up\`. The data and the ` +
+    `credentials are kept. ${revokeAdvice} ${replacedProviderAdvice}`
+  );
+}
+
+/** The same for a Driver's `pod` or `service`. */
+export function driverMoveAdvice(input: string, clusterUid?: string): string {
+  const confirm =
+    clusterUid === undefined
+      ? ""
+      : ` To move, check the former cluster's Pods, set ${input}.clusterUid to "${clusterUid}" and run pulumi up.`;
+  return (
+    `To stay in the former cluster, set ${input}.kubeconfig to that cluster, or correct the context. ` +
+    `In a move, the data stays behind in the former cluster's store.${confirm}`
+  );
+}
+
+/** True if a target gains or loses its own kubeconfig, or gets another context. A renewed kubeconfig does not count. */
+export function hasNewSource(olds?: KubernetesTarget | null, news?: KubernetesTarget | null): boolean {
+  if ([news, news?.kubeconfig, news?.context].some(isUnknown)) return false;
+  return (
+    Boolean(olds?.kubeconfig) !== Boolean(news?.kubeconfig) ||
+    nonEmpty(olds?.context) !== nonEmpty(news?.context)
+  );
+}
+
+/** The warning for {@link hasNewSource} if there are no two UIDs to compare. */
+export function uncheckedMove(advice: string): string {
+  const cause = "Its kubeconfig or context has changed, and no UID shows that the cluster is still the same.";
+  return withCode("ClusterChanged", `${cause} ${advice}`);
 }
 
 /** True if an update moves a resource to another cluster. */

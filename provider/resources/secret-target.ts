@@ -1,11 +1,12 @@
 // Checks the cluster and the namespace to which an app component writes its Secret. The bucket and the key are created
 // before the Secret, so their creates run these checks too, and a wrong cluster leaves nothing behind in the store.
 import type { KubernetesClient } from "../kubernetes/client";
-import { hasNewIdentifier, replacedProviderAdvice } from "../kubernetes/cluster-move";
+import { hasNewIdentifier, secretMoveAdvice } from "../kubernetes/cluster-move";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { requireNamespace } from "../kubernetes/missing-namespace";
 import { describe, secretKind } from "../kubernetes/object";
-import type { KubernetesTarget } from "../kubernetes/target";
+import type { KubernetesTarget, SecretTarget } from "../kubernetes/target";
+import type { WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { DriverResource } from "../run/resource-id";
 import type { StoredSecret } from "../run/stack-state";
@@ -38,11 +39,40 @@ export function secretClusterOf(ctx: RunContext, component: string): KubernetesT
 export async function requireSecretTarget(ctx: RunContext, history: History<DriverResource>): Promise<void> {
   const { __secretTarget: target } = history.options;
   if (target === undefined) return;
+  await requireNamespace(ctx.log, await connectToTarget(ctx, history, target), target.namespace);
+}
+
+async function connectToTarget(
+  ctx: RunContext,
+  { inputs }: History<DriverResource>,
+  target: SecretTarget,
+): Promise<KubernetesClient> {
   const client = await ctx.clusters.connect(target);
-  const { parent = "" } = history.inputs ?? {};
-  ctx.state.sampleUrn ??= history.inputs?.parent;
-  await requireStacksCluster(ctx, client, belowStack(parent), target, target.confirmedClusterUid);
-  await requireNamespace(ctx.log, client, target.namespace);
+  ctx.state.sampleUrn ??= inputs?.parent;
+  await requireStacksCluster(
+    ctx,
+    client,
+    belowStack(inputs?.parent ?? ""),
+    target,
+    target.confirmedClusterUid,
+  );
+  return client;
+}
+
+/**
+ * The update of an access precedes that of its Secret. With new cluster settings, it could look for the Pods of a waiting
+ * key in another cluster, find none, and revoke the key.
+ *
+ * @param noted The Secret as the last update of the access knew it.
+ */
+export async function requireSameCluster(
+  ctx: RunContext,
+  history: History<DriverResource>,
+  noted: WorkloadSecret | undefined,
+): Promise<void> {
+  const { __secretTarget: target } = history.options;
+  if (target !== undefined && settingsOf(target) !== settingsOf(noted?.kubernetes ?? {}))
+    await connectToTarget(ctx, history, target);
 }
 
 /**
@@ -123,9 +153,7 @@ export function otherClusterError(
   return new RejectedError(
     "ClusterChanged",
     `${subject} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
-      `cluster ${client.clusterUid ?? ""}. Correct kubeconfig or context. To write the Secret to this cluster, set ` +
-      `clusterUid: "${client.clusterUid ?? ""}" on the component and run \`pulumi up\`. The data and the credentials are kept. ` +
-      replacedProviderAdvice,
+      `cluster ${client.clusterUid ?? ""}. ${secretMoveAdvice(client.clusterUid ?? undefined)}`,
   );
 }
 

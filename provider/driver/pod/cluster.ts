@@ -1,6 +1,7 @@
 // Finds the cluster and the Pods of a driver or a store.
 import { status } from "@grpc/grpc-js";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { driverMoveAdvice } from "../../kubernetes/cluster-move";
 import type { ClusterPool } from "../../kubernetes/cluster-pool";
 import { authenticationFailed, KubernetesError } from "../../kubernetes/kubernetes-error";
 import type { KubernetesObject } from "../../kubernetes/object";
@@ -47,7 +48,7 @@ export async function connectCluster(
     `the Driver's ${input} belongs to the cluster with UID ${String(expected)}, but ${client.server} has UID ${client.clusterUid}`,
     {
       code: permanent,
-      hint: `Correct the kubeconfig or context. If it moved, set ${input}.clusterUid to "${client.clusterUid}" and run pulumi up.`,
+      hint: driverMoveAdvice(input, client.clusterUid),
     },
   );
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { moveAdvice, OtherClusterError } from "../../kubernetes/cluster-move";
+import { hasNewSource, moveAdvice, OtherClusterError, uncheckedMove } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
 import { kindOf, problemOf, type CustomResourceDefinition } from "../../kubernetes/crd";
 import { waitForDeletion } from "../../kubernetes/finalizers";
@@ -88,6 +88,7 @@ export function createProvider(ctx: RunContext) {
     diff(_id, olds, news) {
       ctx.identity.recordInstalled(olds);
       recordMoves(ctx, olds);
+      if (olds.clusterUid === null) warnOfUncheckedMove(ctx, olds, news);
       const changed =
         containsUnknown(news) ||
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
@@ -153,6 +154,11 @@ function clusterUidProblem(uid: string): string | undefined {
   return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
+function warnOfUncheckedMove(ctx: RunContext, olds: Pick<CrdInputs, "kubernetes">, news: CrdInputs): void {
+  if (hasNewSource(olds.kubernetes, news.kubernetes))
+    ctx.log.warn("API model", news.model, uncheckedMove(moveAdvice()));
+}
+
 function recordMoves(
   ctx: RunContext,
   { formerClusterUids = [], kubernetes, clusterUid, stackId }: CrdOutputs,
@@ -187,7 +193,7 @@ async function observe(
 async function install(
   ctx: RunContext,
   inputs: CrdInputs,
-  olds: InstalledState & Pick<CrdOutputs, "created">,
+  olds: InstalledState & Pick<CrdOutputs, "created" | "kubernetes">,
   formerOwner = inputs.owner,
 ): Promise<CrdOutputs> {
   const { created: before } = olds;
@@ -197,6 +203,7 @@ async function install(
   );
   const stackId = inputs.givenStackId ?? olds.stackId;
   const client = await ctx.clusters.connect({ ...inputs.kubernetes, clusterUid });
+  if (olds.clusterUid !== null && client.clusterUid === null) warnOfUncheckedMove(ctx, olds, inputs);
   if (typeof inputs.conflictingDeployment === "string") {
     await requireNoController(ctx.log, client, inputs.conflictingDeployment);
   }
