@@ -1,27 +1,27 @@
 // Decides which cluster a component writes to.
 import * as pulumi from "@pulumi/pulumi";
-import { resolveTarget, serverOf } from "../../provider/kubernetes/kubeconfig";
+import {
+  conflictWith,
+  conflictWithProvider,
+  emptySetting,
+  forbiddenDefault,
+  resolveConnection,
+} from "../../provider/pulumi/cluster-comparison";
 import { declareConflict } from "../../provider/pulumi/cluster-conflict";
+import { connectionOf, type Connection } from "../../provider/pulumi/cluster-input";
 import {
   hasSettings,
   isDefaultProviderDisabled,
   kubernetesProviderOf,
   providerCluster,
-  providerConnection,
   providerSetting,
 } from "../../provider/pulumi/provider-cluster";
 import { parentUrn } from "../../provider/pulumi/resource";
-import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
-import { errorDetail } from "../../provider/util/errors";
-import { select } from "../../provider/util/select";
-import { nonEmpty, sameValue } from "../../provider/util/values";
 import type { NamedComponent } from "./custom-resource";
 import { InvalidArgumentError } from "./validation";
 
 /** The connection of a component, from its arguments or its provider. */
-export interface Cluster {
-  readonly kubeconfig?: pulumi.Input<string | undefined>;
-  readonly context?: pulumi.Input<string | undefined>;
+export interface Cluster extends Connection {
   /** Set if the connection is that of a provider. */
   readonly providerName?: string;
   readonly clusterIdentifier?: pulumi.Output<string | undefined>;
@@ -35,8 +35,10 @@ export interface InheritedCluster {
   readonly isRequired: boolean;
 }
 
+type Arguments = Partial<Record<keyof Connection, unknown>>;
+
 /** True if the cluster comes from the stack's settings or the environment. */
-export function isDefaultCluster({ kubeconfig, context }: Cluster): boolean {
+export function isDefaultCluster({ kubeconfig, context }: Arguments): boolean {
   return kubeconfig === undefined && context === undefined;
 }
 
@@ -54,30 +56,38 @@ export function clusterOfProvider(provider: pulumi.ProviderResource, subject: st
 }
 
 /**
- * A `context` alone, and the arguments of an access's bucket, take precedence over the provider, because existing
- * Secrets are there. For a new component they must lead to the provider's cluster.
+ * A `context` alone, an empty setting, and the arguments of an access's bucket take precedence over the provider, because
+ * existing Secrets are there. For a new component they must lead to the provider's cluster.
  */
-export function selectCluster(named: NamedComponent, args: Cluster, bucket?: InheritedCluster): Cluster {
+export function selectCluster(named: NamedComponent, args: Arguments, bucket?: InheritedCluster): Cluster {
   const { component, logicalName } = named;
-  const own = select(args, ["kubeconfig", "context"]);
-  if (own.kubeconfig !== undefined) return own;
-  const inherited = own.context === undefined ? bucket : undefined;
-  const given: Cluster = inherited?.cluster ?? own;
+  const subject = `${component.constructor.name} ${logicalName}`;
+  const own = connectionOf(args, `${subject}: `);
   const provider = kubernetesProviderOf({ parent: component });
+  if (!isDefaultCluster(own)) {
+    report(named, conflictOfArguments(own, provider, bucket));
+    return own;
+  }
+  if (bucket !== undefined && followsBucket(bucket, provider)) {
+    report(named, conflictOfBucket(bucket, provider));
+    return bucket.cluster;
+  }
   if (provider === undefined) {
-    if (isDefaultCluster(given) && isDefaultProviderDisabled())
-      report(named, Promise.resolve(missingProvider));
-    return given;
+    if (isDefaultProviderDisabled()) report(named, Promise.resolve(missingProvider));
+    return own;
   }
-  const isFromArguments = !isDefaultCluster(given) && given.providerName === undefined;
-  if (!hasSettings(provider) && isFromArguments) return given;
-  if (hasSettings(provider) && (isFromArguments || inherited?.isRequired === true)) {
-    report(named, conflictWith(provider, given, inherited));
-    return given;
-  }
-  const cluster = clusterOfProvider(provider, `${component.constructor.name} ${logicalName}`);
+  const cluster = clusterOfProvider(provider, subject);
   if (cluster === undefined) throw new InvalidArgumentError(component, logicalName, unusableProvider);
   return cluster;
+}
+
+function followsBucket(
+  { cluster, isRequired }: InheritedCluster,
+  provider?: pulumi.ProviderResource,
+): boolean {
+  if (provider === undefined) return !isDefaultCluster(cluster);
+  const isFromArguments = !isDefaultCluster(cluster) && cluster.providerName === undefined;
+  return isFromArguments || (isRequired && hasSettings(provider));
 }
 
 export const unusableProvider =
@@ -95,45 +105,46 @@ function report({ component, logicalName: name }: NamedComponent, found: Promise
   declareConflict(component, conflict);
 }
 
-/** Compares API servers by their kubeconfigs, and contacts neither. Unknown settings are compared in the update. */
-async function conflictWith(
-  provider: pulumi.ProviderResource,
-  given: Cluster,
-  bucket: InheritedCluster | undefined,
+/** Compares a `context` alone with the provider, and an empty setting with whatever would apply without it. */
+export async function conflictOfArguments(
+  own: Connection,
+  provider?: pulumi.ProviderResource,
+  bucket?: InheritedCluster,
 ): Promise<string | undefined> {
-  const config = new pulumi.Config("kubernetes");
-  const stack = { kubeconfig: nonEmpty(config.get("kubeconfig")), context: nonEmpty(config.get("context")) };
-  const [used, expected] = await Promise.all(
-    [given, providerConnection(provider)].map((cluster) =>
-      valueWithoutDependencies(pulumi.output(cluster).apply((known) => resolveTarget(known, stack))),
-    ),
-  );
-  if (used === undefined || expected === undefined) return undefined;
-  const context = bucket === undefined ? used.context : expected.context;
-  if (sameValue(used, { ...expected, context })) return undefined;
-  const [source, fix] = describeSource(bucket);
-  const name = `the kubernetes provider ${pulumi.resourceName(provider)}`;
-  try {
-    const server = await serverOf(used.kubeconfig, used.context);
-    // The provider's kubeconfig may have another name for the context.
-    const other = await serverOf(expected.kubeconfig, context).catch(() =>
-      serverOf(expected.kubeconfig, expected.context),
-    );
-    return server === other
-      ? undefined
-      : `${source} leads to ${server}, but ${name} leads to ${other}. ${fix}`;
-  } catch (error) {
-    // The update may write the file first.
-    if (pulumi.runtime.isDryRun()) return undefined;
-    return `${source} cannot be compared with ${name}. ${fix} Cause: ${errorDetail(error)}`;
+  const known = await resolveConnection(own);
+  if (known === undefined || known.kubeconfig !== undefined) return undefined;
+  const empty = emptySetting(own, known, "Its ");
+  if (empty === undefined) {
+    if (provider === undefined || !hasSettings(provider)) return undefined;
+    const source = "Its context in the default kubeconfig";
+    const fix = "Move context to the provider, or also set kubeconfig.";
+    return conflictWithProvider({ connection: known, ownContext: known.context, source, fix }, provider);
   }
+  if (bucket !== undefined && followsBucket(bucket, provider))
+    return (
+      (await conflictWith(empty, bucket.cluster, "the kubeconfig of its bucket")) ??
+      conflictOfBucket(bucket, provider)
+    );
+  if (provider !== undefined) return conflictWithProvider(empty, provider);
+  return isDefaultProviderDisabled() ? forbiddenDefault(empty) : undefined;
 }
 
-function describeSource(bucket: InheritedCluster | undefined): [source: string, fix: string] {
-  if (bucket === undefined)
-    return ["Its context in the default kubeconfig", "Move context to the provider, or also set kubeconfig."];
-  const fix = bucket.isRequired
-    ? "The access must be in the cluster of the claim, so give it a provider for that cluster."
-    : "Set kubeconfig on the access, or give the bucket a provider instead of kubeconfig and context.";
-  return ["The kubeconfig of its bucket", fix];
+async function conflictOfBucket(
+  { cluster, isRequired }: InheritedCluster,
+  provider?: pulumi.ProviderResource,
+): Promise<string | undefined> {
+  if (provider !== undefined && hasSettings(provider)) {
+    const fix = isRequired
+      ? "The access must be in the cluster of the claim, so give it a provider for that cluster."
+      : "Set kubeconfig on the access, or give the bucket a provider instead of kubeconfig and context.";
+    return conflictWithProvider(
+      { connection: cluster, source: "The kubeconfig of its bucket", fix },
+      provider,
+    );
+  }
+  const known = cluster.providerName === undefined ? await resolveConnection(cluster) : undefined;
+  const empty = known && emptySetting(cluster, known, "Its bucket's ");
+  if (empty === undefined) return undefined;
+  if (provider !== undefined) return conflictWithProvider(empty, provider);
+  return isDefaultProviderDisabled() ? forbiddenDefault(empty) : undefined;
 }

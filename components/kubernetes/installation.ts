@@ -2,7 +2,8 @@ import * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
-import { sharedConflictInput } from "../../provider/pulumi/cluster-conflict";
+import { installConflictInput, sharedConflictInput } from "../../provider/pulumi/cluster-conflict";
+import { connectionOf, type Kubeconfig } from "../../provider/pulumi/cluster-input";
 import { argumentsProblem } from "../../provider/pulumi/inputs/arguments";
 import type { DescribedArguments } from "../../provider/pulumi/inputs/described";
 import { dynamicProviderOf, isDefaultProviderDisabled } from "../../provider/pulumi/provider-cluster";
@@ -12,7 +13,13 @@ import { organization } from "../../provider/pulumi/test-mocks";
 import { CustomResourceDefinitions } from "../../provider/resources/kubernetes/custom-resource-definitions-resource";
 import { withCode } from "../../provider/util/errors";
 import { select } from "../../provider/util/select";
-import { clusterOfProvider, isDefaultCluster, unusableProvider, type Cluster } from "./cluster";
+import {
+  clusterOfProvider,
+  conflictOfArguments,
+  isDefaultCluster,
+  unusableProvider,
+  type Cluster,
+} from "./cluster";
 import type { NamedComponent } from "./custom-resource";
 import { clusterProvider, protectKubeconfig, stackProvider } from "./providers";
 import { InvalidArgumentError, invalidValue } from "./validation";
@@ -28,12 +35,12 @@ import { InvalidArgumentError, invalidValue } from "./validation";
  */
 export interface ClusterArgs {
   /**
-   * The path or contents of a kubeconfig. Contents are stored as a secret. Used for status, finalizers, Secrets and
-   * CRDs, and for the custom resources unless the component has its own kubernetes provider.
+   * The path of a kubeconfig, or its contents as text or an object. Contents are stored as a secret. Used for status,
+   * finalizers, Secrets and CRDs, and for the custom resources unless the component has its own kubernetes provider.
    *
    * @default that of the kubernetes provider, else the stack's `kubernetes:kubeconfig`, else the environment's kubeconfig when the command runs
    */
-  kubeconfig?: pulumi.Input<string>;
+  kubeconfig?: pulumi.Input<Kubeconfig>;
   /**
    * Context of the kubeconfig.
    *
@@ -185,7 +192,8 @@ export class Installations {
       throw installError(
         `${subject}: provider cannot be combined with kubeconfig or context. Remove one of them.`,
       );
-    const cluster = provider === undefined ? args : clusterOfProvider(provider, subject);
+    const cluster =
+      provider === undefined ? connectionOf(args, `${subject}: `) : clusterOfProvider(provider, subject);
     if (cluster === undefined)
       throw installError(
         `${subject}: provider has no Kubernetes settings that can be read. Set kubeconfig instead.`,
@@ -195,7 +203,9 @@ export class Installations {
         `${subject} was called after the same cluster had been set up. Call it once, before the first component.`,
       );
     }
-    return this.#setUp({ ...args, ...cluster }, options, { dynamicProvider: providerOf("pulumi-nodejs") });
+    return this.#setUp({ ...args, ...cluster, kubeconfig: cluster.kubeconfig }, options, {
+      dynamicProvider: providerOf("pulumi-nodejs"),
+    });
   }
 
   /** Returns the cluster's installation, and creates it with default options on first use. */
@@ -307,7 +317,9 @@ export class Installations {
         clusterUid: args.clusterUid,
         conflictingDeployment,
         ...(external ? { external } : {}),
-        ...sharedConflictInput(component),
+        ...(component === undefined && args.providerName === undefined
+          ? installConflictInput(name, conflictOfArguments(args))
+          : sharedConflictInput(component)),
       },
       // Released states have the default provider here, whatever the components use.
       dynamicProvider !== undefined && isDefaultProviderDisabled("pulumi-nodejs")

@@ -10,8 +10,10 @@
 import * as k8s from "@pulumi/kubernetes";
 import { getVersion } from "@pulumi/kubernetes/utilities";
 import * as pulumi from "@pulumi/pulumi";
-import { isKubeconfigText } from "../../provider/kubernetes/kubeconfig";
+import { isKubeconfigText, resolveTarget } from "../../provider/kubernetes/kubeconfig";
+import { derive } from "../../provider/pulumi/derive";
 import { packageRun } from "../../provider/pulumi/sdk-workarounds";
+import { nonEmpty } from "../../provider/util/values";
 import type { Cluster } from "./cluster";
 
 const upsert = { upsertExistingObjects: "true" };
@@ -37,19 +39,37 @@ export function protectKubeconfig(kubeconfig: Cluster["kubeconfig"]): Cluster["k
  */
 export function clusterProvider(
   name: string,
-  { kubeconfig, context, deleteUnreachable }: Cluster,
+  cluster: Cluster,
   crds: pulumi.Resource,
 ): pulumi.ProviderResource {
-  const ofStack = new pulumi.Config("kubernetes").get("kubeconfig") ?? "";
+  const { kubeconfig, context, deleteUnreachable } = withStackSettings(cluster);
   return createProvider(name, { dependsOn: crds }, (defaults) => ({
     ...defaults,
     clusterIdentifier: "pulumi-cosi",
     context,
     ...(deleteUnreachable === undefined ? {} : { deleteUnreachable }),
     // Overrides the default even when undefined: the SDK would store this machine's KUBECONFIG in the state.
-    kubeconfig: kubeconfig ?? (ofStack === "" ? undefined : protectKubeconfig(ofStack)),
+    kubeconfig,
     ...(needsUpsertOption() ? upsert : {}),
   }));
+}
+
+/** The dynamic providers replace an unset or empty setting with the stack's, so the custom resources must too. */
+function withStackSettings(cluster: Cluster): Cluster {
+  const config = new pulumi.Config("kubernetes");
+  const stack = { kubeconfig: nonEmpty(config.get("kubeconfig")), context: nonEmpty(config.get("context")) };
+  if ((stack.kubeconfig ?? stack.context) === undefined) return cluster;
+  const context = derive([cluster.context], ([own]) =>
+    nonEmpty(own) === undefined && stack.context !== undefined
+      ? pulumi.unsecret(
+          derive([cluster.kubeconfig], ([kubeconfig]) => resolveTarget({ kubeconfig }, stack).context),
+        )
+      : own,
+  );
+  const kubeconfig = pulumi
+    .output(cluster.kubeconfig)
+    .apply((own) => pulumi.output(nonEmpty(own) ?? protectKubeconfig(stack.kubeconfig)));
+  return { ...cluster, kubeconfig, context };
 }
 
 /** The provider for components that use the stack's `kubernetes:` settings; `undefined` for the default provider. */

@@ -21,6 +21,8 @@ export interface ResourceKind {
   readonly alternativeNames: Readonly<Record<string, string>>;
   /** The provider's inputs, including those that `check` adds. */
   readonly providerInputs: readonly string[];
+  /** Converts the values that are accepted in another form than the schema has. It precedes the validation. */
+  normalize?(inputs: Properties): Properties;
   /** Adds the defaults that the TypeScript class adds. */
   complete(inputs: Properties): Properties;
   /** Converts the program's inputs to the provider's. Idempotent. */

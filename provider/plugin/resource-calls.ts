@@ -39,7 +39,7 @@ export async function check(
   olds: Properties,
   program: Properties,
 ): Promise<{ inputs: Properties; failures: readonly InputProblem[] }> {
-  const news = unpackReferences(kind, program);
+  const news = unpackReferences(kind, kind.normalize?.(program) ?? program);
   const problems = inputProblems(kind, olds, news);
   // Given a `property`, the engine would print its value, even a secret one.
   const failures = problems.map(({ property, reason }) => ({

@@ -40,6 +40,11 @@ export function sharedConflictInput(component: pulumi.Resource | undefined): pul
   return conflict ? { [input]: conflict.then((found) => found && { ...found, urn: undefined }) } : {};
 }
 
+/** The input for the shared resource that a module's `install` declares. */
+export function installConflictInput(name: string, found: Promise<string | undefined>): pulumi.Inputs {
+  return { [input]: found.then((problem) => problem && { kind: "Installation", name, problem }) };
+}
+
 /** Removes the input from `news`, and rejects a new component or warns of an existing one. */
 export function checkClusterConflict(ctx: RunContext, olds: object, news: object): void {
   const conflict = Reflect.get(news, input) as ClusterConflict | undefined;

@@ -2,6 +2,8 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withCode } from "../util/errors";
 import { nonEmpty } from "../util/values";
+import { settingText } from "./cluster-input";
+import { derive } from "./derive";
 import { isAbsent, withValueOf } from "./sdk-workarounds";
 
 type Setting = pulumi.Output<string | undefined>;
@@ -40,20 +42,37 @@ export function hasSettings(provider: pulumi.ProviderResource): boolean {
 }
 
 /** One setting of a provider. Unlike the provider's own output, an unset one is known in a preview. */
-export function providerSetting(provider: pulumi.ProviderResource, key: string): Setting {
+export function rawSetting(provider: pulumi.ProviderResource, key: string): pulumi.Output<unknown> {
   const output: unknown = Reflect.get(provider, key);
   if (!pulumi.Output.isInstance(output)) return pulumi.output(undefined);
-  return withValueOf(output, undefined, isAbsent(output)).apply((value) =>
-    typeof value === "string" || typeof value === "boolean" ? nonEmpty(String(value)) : undefined,
+  return withValueOf(output, undefined, isAbsent(output));
+}
+
+/** A setting as the text that the plugin receives. The output fails for a value that is not understood. */
+export function providerSetting(provider: pulumi.ProviderResource, key: string): Setting {
+  const prefix = `The kubernetes provider ${pulumi.resourceName(provider)}: `;
+  const selectsCluster = key === "kubeconfig" || key === "context";
+  return rawSetting(provider, key).apply((value) =>
+    !selectsCluster && (typeof value === "boolean" || typeof value === "number")
+      ? String(value)
+      : nonEmpty(settingText(key, value, prefix)),
   );
+}
+
+/** The name of a setting that the provider has, and that this package cannot follow. */
+export function unsupportedSetting(provider: pulumi.ProviderResource): Setting {
+  const settings = unsupportedSettings.map((key) => providerSetting(provider, key));
+  return derive(settings, (values) => unsupportedSettings.find((_key, index) => values[index] !== undefined));
 }
 
 /** Like {@link providerCluster}, without validation. */
 export function providerConnection(provider: pulumi.ProviderResource): ProviderCluster {
-  // A provider without a kubeconfig reads the default file, and never the stack's `kubernetes:` settings.
+  // A provider without a kubeconfig reads that of the environment, and never the stack's `kubernetes:` settings.
   const config = new pulumi.Config("kubernetes");
   const fallback =
-    (config.get("kubeconfig") ?? config.get("context")) === undefined ? undefined : "~/.kube/config";
+    (config.get("kubeconfig") ?? config.get("context")) === undefined
+      ? undefined
+      : (nonEmpty(process.env["KUBECONFIG"]) ?? "~/.kube/config");
   return {
     kubeconfig: pulumi.secret(providerSetting(provider, "kubeconfig").apply((given) => given ?? fallback)),
     context: providerSetting(provider, "context"),
@@ -73,9 +92,8 @@ export function providerCluster(
   if (clusters.has(provider) || !hasSettings(provider)) return clusters.get(provider);
   const connection = providerConnection(provider);
   const kubeconfig = pulumi
-    .all([connection.kubeconfig, ...unsupportedSettings.map((key) => providerSetting(provider, key))])
-    .apply(([given, ...others]) => {
-      const key = unsupportedSettings.find((_key, index) => others[index] !== undefined);
+    .all([connection.kubeconfig, unsupportedSetting(provider)])
+    .apply(([given, key]) => {
       if (key === undefined) return given;
       const text =
         `${subject}: the kubernetes provider ${pulumi.resourceName(provider)} sets ${key}, which is not supported. ` +

@@ -143,6 +143,8 @@ export class SchemaTypes {
     if (name === "Record" && second !== undefined) {
       return plainIn(usage, { type: "object", additionalProperties: this.of(second, usage) });
     }
+    // Another type would break the programs of typed SDKs. The plugin accepts an object too, as @pulumi/kubernetes does.
+    if (name === "Kubeconfig") return plainIn(usage, { type: "string" });
     // Other languages pass the `reference` output in place of a core resource.
     if (name === "AccessedBucket") return anyType;
     const resource = this.#classOf(node);

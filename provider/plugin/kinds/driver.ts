@@ -2,8 +2,19 @@ import { createProvider } from "../../resources/driver/provider";
 import { sameDriverName } from "../../contracts/driver-name";
 import { markKubeconfig } from "../../driver/pod/settings";
 import { clusterOf, defaultContract, defaultTimeouts, markCredentials } from "../../driver/settings";
+import { isMap } from "../../pulumi/inputs/value-kinds";
 import { select } from "../../util/select";
-import { holdsSecret, isRecord, isUnknown, mapValues, plainProperties } from "../../util/values";
+import {
+  canonical,
+  containsUnknown,
+  holdsSecret,
+  isRecord,
+  isUnknown,
+  mapValues,
+  plain,
+  plainProperties,
+  unknownValue,
+} from "../../util/values";
 import { isEmptyMap } from "../lost-secrets";
 import { untyped, type ResourceKind } from "../kind";
 import type { Properties } from "../properties";
@@ -39,6 +50,10 @@ export const driverKind: ResourceKind = {
   references: {},
   alternativeNames: {},
   providerInputs: ["logicalName", "secretCommand"],
+  normalize: (inputs) =>
+    mapValues(inputs, (value, key) =>
+      ["s3", "postgres", "pod"].includes(key) ? withKubeconfigText(value, key) : value,
+    ),
   complete: (inputs) => ({
     ...inputs,
     contract: inputs["contract"] ?? defaultContract(inputs),
@@ -73,6 +88,15 @@ function keepsName(olds: Properties, news: Properties): boolean {
   const [before, demanded] = [olds["driverName"], news["driverName"] ?? olds["driverName"]];
   if (typeof before !== "string" || typeof demanded !== "string" || isUnknown(demanded)) return false;
   return sameDriverName(before, demanded);
+}
+
+/** Replaces each kubeconfig object with its JSON, also inside a secret. */
+function withKubeconfigText(value: unknown, key: string): unknown {
+  if (!isRecord(value)) return value;
+  if (key !== "kubeconfig") return mapValues(value, withKubeconfigText);
+  const content = plain(value);
+  if (!isMap(content)) return value;
+  return secret(containsUnknown(content) ? unknownValue : canonical(content));
 }
 
 function withSecretKey(tls: unknown): unknown {

@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Kubeconfig } from "../../pulumi/cluster-input";
 
 /**
  * A driver that listens on a socket in a Pod. gRPC is carried over the API server's `exec` stream to `socat`, in a
@@ -27,12 +28,12 @@ export interface DriverPodArgs {
    */
   socket?: pulumi.Input<string>;
   /**
-   * Contents or path of a kubeconfig. Secret in the state.
+   * Path of a kubeconfig, or its contents as text or an object. Secret in the state.
    *
    * @default The stack's `kubernetes:kubeconfig` (Node.js programs only), then KUBECONFIG, `~/.kube/config` or the
    * in-cluster service account.
    */
-  kubeconfig?: pulumi.Input<string>;
+  kubeconfig?: pulumi.Input<Kubeconfig>;
   /**
    * Context of the kubeconfig.
    *

@@ -10,7 +10,7 @@ import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
-import { withoutKubernetesProvider, withProviderCluster } from "./store-provider";
+import { DriverClusters, withoutKubernetesProvider } from "./store-provider";
 import { hasPlainAddresses } from "./plain-addresses";
 import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
@@ -190,14 +190,13 @@ export class Driver extends DynamicResource {
   constructor(name: string, args: DriverArgs = {}, opts?: pulumi.CustomResourceOptions) {
     requireArguments("Driver", name, args);
     const given = withoutNulls(args);
+    const clusters = new DriverClusters(name, opts);
     const storeInput = (key: "s3" | "postgres") =>
-      given[key] === undefined
-        ? {}
-        : { [key]: withSecretCredentials(withProviderCluster(name, key, given[key], opts)) };
+      given[key] === undefined ? {} : { [key]: withSecretCredentials(clusters.store(key, given[key])) };
     const settings = {
       ...storeInput("s3"),
       ...storeInput("postgres"),
-      ...(given.pod === undefined ? {} : { pod: withSecretKubeconfig(given.pod) }),
+      ...(given.pod === undefined ? {} : { pod: withSecretKubeconfig(clusters.pod(given.pod)) }),
       endpoint: given.endpoint,
       tls: given.tls === undefined ? undefined : withSecretKey(given.tls),
       command: given.command,
@@ -219,6 +218,7 @@ export class Driver extends DynamicResource {
       ...settings,
       driverName: given.driverName,
       logicalName: name,
+      ...clusters.conflictsInput(settings),
       ...(given.environment && { plainAddresses: hasPlainAddresses(given.environment) }),
     };
     // Only a store takes its cluster from a provider. With `pod`, the option must not be silently ignored.

@@ -7,15 +7,26 @@ import type { DriverInputs, DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { withCapabilities } from "./capabilities";
+import { checkConflicts, warnOfUncheckedMoves, type DriverConflicts } from "./cluster-change";
+
+/** The inputs that only `check` receives. */
+interface CheckOptions {
+  plainAddresses?: boolean;
+  __clusterConflicts?: DriverConflicts;
+}
 
 export function createProvider(ctx: RunContext) {
   const operations = withCapabilities(ctx, {
-    check(olds, { plainAddresses, ...news }: DriverInputs & { plainAddresses?: boolean }) {
+    async check(olds, { plainAddresses, __clusterConflicts, ...news }: DriverInputs & CheckOptions) {
       if (plainAddresses === true) showAddresses(ctx.log, news.environment);
       ctx.settingWriters.hasCheckedDriver = true;
-      return Promise.resolve(check(ctx, olds, news));
+      await checkConflicts(ctx, olds, news, __clusterConflicts);
+      return check(ctx, olds, news);
     },
-    diff: (_id, olds, news) => Promise.resolve(diff(ctx, olds, news)),
+    async diff(_id, olds, news) {
+      await warnOfUncheckedMoves(ctx, olds, news);
+      return diff(ctx, olds, news);
+    },
     create: (inputs) => create(ctx, inputs),
     read: (id, props) => Promise.resolve(read(id, props)),
     update: (_id, olds, news) => update(ctx, olds, news),

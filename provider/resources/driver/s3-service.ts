@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { Kubeconfig } from "../../pulumi/cluster-input";
 
 /**
  * The Service of a store inside a cluster. Workloads receive its address, `<name>.<namespace>.svc`.
@@ -36,12 +37,12 @@ export interface S3ServiceArgs {
    */
   clusterDomain?: pulumi.Input<string>;
   /**
-   * Contents or path of a kubeconfig. Secret in the state.
+   * Path of a kubeconfig, or its contents as text or an object. Secret in the state.
    *
    * @default In Node.js programs, that of the Driver's Kubernetes provider, else the stack's `kubernetes:kubeconfig`.
    * Then KUBECONFIG, `~/.kube/config` or the in-cluster service account.
    */
-  kubeconfig?: pulumi.Input<string>;
+  kubeconfig?: pulumi.Input<Kubeconfig>;
   /**
    * Context of the kubeconfig.
    *
@@ -81,12 +82,12 @@ export interface S3SecretArgs {
    */
   adminTokenKey?: pulumi.Input<string>;
   /**
-   * Contents or path of a kubeconfig. Secret in the state. Cannot be combined with `service`.
+   * Path of a kubeconfig, or its contents as text or an object. Secret in the state. Cannot be combined with `service`.
    *
    * @default In Node.js programs, that of the Driver's Kubernetes provider, else the stack's `kubernetes:kubeconfig`.
    * Then KUBECONFIG, `~/.kube/config` or the in-cluster service account.
    */
-  kubeconfig?: pulumi.Input<string>;
+  kubeconfig?: pulumi.Input<Kubeconfig>;
   /**
    * Context of the kubeconfig. Cannot be combined with `service`.
    *

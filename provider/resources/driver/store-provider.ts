@@ -1,55 +1,106 @@
 import * as pulumi from "@pulumi/pulumi";
 import {
+  conflictWithProvider,
+  emptySetting,
+  forbiddenDefault,
+  resolveConnection,
+} from "../../pulumi/cluster-comparison";
+import { connectionOf, type Connection } from "../../pulumi/cluster-input";
+import { resolveInput } from "../../pulumi/derive";
+import {
   isDefaultProviderDisabled,
   kubernetesProviderOf,
   providerCluster,
 } from "../../pulumi/provider-cluster";
 import { withCode } from "../../util/errors";
 import { isRecord, withoutNulls } from "../../util/values";
+import type { DriverConflicts } from "./cluster-change";
 import { mapInput } from "./secret-settings";
 
-/** Gives `service`, or else the Secrets, the cluster of the Driver's Kubernetes provider. */
-export function withProviderCluster(
-  name: string,
-  inputName: "s3" | "postgres",
-  settings: unknown,
-  opts: pulumi.ResourceOptions | undefined,
-): unknown {
-  const subject = `Driver ${name}`;
-  const complete = (key: string, input: unknown): unknown => {
-    if (!isRecord(input)) return input;
-    const { kubeconfig, context } = withoutNulls(input);
-    if (kubeconfig !== undefined) return input;
-    const provider = kubernetesProviderOf(opts);
-    if (provider === undefined && (context !== undefined || !isDefaultProviderDisabled())) return input;
-    const cluster = provider && providerCluster(provider, subject);
-    if (cluster !== undefined)
-      return { ...input, kubeconfig: cluster.kubeconfig, context: context ?? cluster.context };
+/** Completes the inputs of one Driver that select a cluster. */
+export class DriverClusters {
+  readonly #subject: string;
+  readonly #provider: pulumi.ProviderResource | undefined;
+  /** For each input, the settings that the program passes and those that apply. Outputs add theirs once they resolve. */
+  readonly #inputs: [input: string, own: Connection, used: Connection][] = [];
+
+  constructor(name: string, opts: pulumi.ResourceOptions | undefined) {
+    this.#subject = `Driver ${name}`;
+    this.#provider = kubernetesProviderOf(opts);
+  }
+
+  /** A Pod does not take its cluster from a provider. */
+  pod(settings: unknown): unknown {
+    return this.#complete("pod", settings, (own) => own);
+  }
+
+  /** Gives `service`, or else the Secrets, the cluster of the Driver's Kubernetes provider. */
+  store(inputName: "s3" | "postgres", settings: unknown): unknown {
+    return mapInput(settings, (store) => {
+      if (!isRecord(store)) return store;
+      const given = withoutNulls(store);
+      const complete = (key: string) =>
+        this.#complete(`${inputName}.${key}`, given[key], (own) =>
+          this.#withProvider(`${inputName}.${key}`, own),
+        );
+      // An output can resolve to no Service.
+      const secret = (key: string) =>
+        given[key] !== undefined && {
+          [key]: mapInput(given["service"], (known) => (isRecord(known) ? given[key] : complete(key))),
+        };
+      return {
+        ...store,
+        ...(given["service"] === undefined ? {} : { service: complete("service") }),
+        ...secret("credentialsFromSecret"),
+        ...secret("caFromSecret"),
+      };
+    });
+  }
+
+  /** The input for `check`, which never stores it. @param settings Has the results of {@link pod} and {@link store}. */
+  conflictsInput(settings: object): pulumi.Inputs {
+    if (this.#provider === undefined && !isDefaultProviderDisabled()) return {};
+    return { __clusterConflicts: resolveInput(settings).then(() => this.#conflicts()) };
+  }
+
+  async #conflicts(): Promise<DriverConflicts | undefined> {
+    const conflicts: Record<string, string> = {};
+    for (const [input, own, connection] of this.#inputs) {
+      const known = await resolveConnection(own);
+      const empty = known && emptySetting(own, known, `${input}.`);
+      if (empty === undefined) continue;
+      const problem = this.#provider
+        ? await conflictWithProvider({ ...empty, connection }, this.#provider)
+        : forbiddenDefault(empty);
+      if (problem !== undefined) conflicts[input] = problem;
+    }
+    return Object.keys(conflicts).length === 0 ? undefined : conflicts;
+  }
+
+  #complete(input: string, settings: unknown, choose: (own: Connection) => Connection): unknown {
+    return mapInput(settings, (known) => {
+      if (!isRecord(known)) return known;
+      const own = connectionOf(withoutNulls(known), `${this.#subject}: ${input}.`);
+      const used = choose(own);
+      this.#inputs.push([input, own, used]);
+      return { ...known, ...used };
+    });
+  }
+
+  #withProvider(input: string, own: Connection): Connection {
+    const provider = this.#provider;
+    if (own.kubeconfig !== undefined) return own;
+    if (provider === undefined && (own.context !== undefined || !isDefaultProviderDisabled())) return own;
+    const cluster = provider && providerCluster(provider, this.#subject);
+    if (cluster !== undefined) return { ...cluster, ...own };
     const problem =
       provider === undefined
         ? "the stack disables the default kubernetes provider. Pass a k8s.Provider in the provider option, or set"
         : "the settings of its kubernetes provider cannot be read. Set";
     throw new pulumi.RunError(
-      withCode("InvalidArgument", `${subject}: ${problem} ${inputName}.${key}.kubeconfig.`),
+      withCode("InvalidArgument", `${this.#subject}: ${problem} ${input}.kubeconfig.`),
     );
-  };
-  return mapInput(settings, (store) => {
-    if (!isRecord(store)) return store;
-    const { service, ...others } = withoutNulls(store);
-    // An output can resolve to no Service.
-    const secret = (key: string) =>
-      others[key] !== undefined && {
-        [key]: mapInput(service, (known) =>
-          isRecord(known) ? others[key] : mapInput(others[key], (input) => complete(key, input)),
-        ),
-      };
-    return {
-      ...store,
-      ...(service === undefined ? {} : { service: mapInput(service, (input) => complete("service", input)) }),
-      ...secret("credentialsFromSecret"),
-      ...secret("caFromSecret"),
-    };
-  });
+  }
 }
 
 /** The engine would send the Driver itself to a Kubernetes provider in its options. */

@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
+import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi20200708 from "../../../components/cosi20200708";
+import { kubeconfigOf } from "../../support/kubeconfig";
 import { dynamic, makeDriver, run } from "./mocks";
 
 const kubeconfig = `apiVersion: v1
@@ -37,11 +39,19 @@ describe("the default namespace of a request", () => {
     fs.rmSync(folder, { recursive: true });
   });
 
-  const namespaceOf = async (args: cosi20200708.ClusterArgs, preview = true): Promise<unknown> => {
+  const namespaceOf = async (
+    args: cosi20200708.ClusterArgs,
+    preview = true,
+    ofProvider?: k8s.ProviderArgs,
+  ): Promise<unknown> => {
     const result = await run(
       () => {
         const driver = makeDriver();
-        new cosi20200708.BucketRequest("photos", { protocol: "s3", driver, ...args });
+        new cosi20200708.BucketRequest(
+          "photos",
+          { protocol: "s3", driver, ...args },
+          ofProvider && { provider: new k8s.Provider("mine", ofProvider) },
+        );
       },
       { preview },
     );
@@ -55,6 +65,15 @@ describe("the default namespace of a request", () => {
     process.env["KUBECONFIG"] = path.join(folder, "none");
     assert.equal(await namespaceOf({ kubeconfig: file }), "team-a");
     assert.equal(await namespaceOf({ kubeconfig: pulumi.secret(kubeconfig) }), "team-a");
+  });
+
+  it("stays the shell's, as in 0.8.0, only if a provider's kubeconfig is an object for the same server", async () => {
+    const same = kubeconfigOf({ server: "https://127.0.0.1:1" });
+    const other = kubeconfigOf({ server: "https://other.invalid" });
+    const parsed = (text: string) => ({ kubeconfig: JSON.parse(text) as string });
+    assert.equal(await namespaceOf({}, false, parsed(same)), "team-a");
+    assert.equal(await namespaceOf({}, false, parsed(other)), "default");
+    assert.equal(await namespaceOf({}, false, { kubeconfig: same }), "default");
   });
 
   it("is `default` if the context has none or cannot be read", async () => {

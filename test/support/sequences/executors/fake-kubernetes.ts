@@ -9,10 +9,11 @@ import type { ProviderOf } from "./deployment";
 /**
  * A fake of `@pulumi/kubernetes` for custom resources. Like the real one, it merges into an existing object, deletes
  * by name, and fails if a finalizer remains. It sends merge patches instead of server-side applies, and a refresh
- * notices only that an object is gone.
+ * notices only that an object is gone. An explicit provider only returns its settings: objects go to the shell's cluster.
  */
 export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
   async function apply(inputs: Properties, former: unknown): Promise<Properties> {
+    if (isProvider(inputs)) return wire({ ...inputs, __inputs: inputs });
     const [client, kind, object] = [
       await clusters.connect({}),
       kindOf(inputs),
@@ -34,6 +35,7 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
       return Promise.resolve({ changes, replaces: isMoved ? ["metadata"] : [] });
     },
     async create(inputs) {
+      if (isProvider(inputs)) return { id: "provider", outputs: await apply(inputs, {}) };
       const { namespace, name } = (inputs as KubernetesObject).metadata;
       return {
         id: namespace === undefined ? name : `${namespace}/${name}`,
@@ -42,10 +44,12 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
     },
     update: (_id, olds, news) => apply(news, olds["__inputs"]),
     async read(_id, olds) {
+      if (isProvider(olds)) return { inputs: {}, outputs: olds };
       const live = await (await clusters.connect({})).get(kindOf(olds), (olds as KubernetesObject).metadata);
       return live && { inputs: {}, outputs: wire({ ...live, __inputs: olds["__inputs"] }) };
     },
     async delete(outputs, id = "") {
+      if (isProvider(outputs)) return;
       const client = await clusters.connect({}).catch((error: unknown) => {
         if (process.env["PULUMI_K8S_DELETE_UNREACHABLE"] === "true") return undefined;
         throw new Error("The cluster is unreachable. Set PULUMI_K8S_DELETE_UNREACHABLE=true.", {
@@ -60,6 +64,10 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
         );
     },
   };
+}
+
+function isProvider(properties: Properties): boolean {
+  return !("kind" in properties);
 }
 
 function kindOf(object: Properties): KubernetesKind {

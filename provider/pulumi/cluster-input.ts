@@ -1,0 +1,54 @@
+// Converts the `kubeconfig` and `context` of a program to the strings that the providers read and store.
+import * as pulumi from "@pulumi/pulumi";
+import { withCode } from "../util/errors";
+import { canonical } from "../util/values";
+import { derive } from "./derive";
+import { describeType, isMap, isUnresolved } from "./inputs/value-kinds";
+
+/** The path of a kubeconfig, its text, or its parsed contents, such as the `kubeconfig` output of an EKS cluster. */
+export type Kubeconfig = string | object;
+
+type Text = pulumi.Input<string | undefined>;
+
+/** The settings that select a cluster. */
+export interface Connection {
+  readonly kubeconfig?: Text;
+  readonly context?: Text;
+}
+
+/** Components share an installation if they have the very same output, so each input is converted once. */
+const converted = { kubeconfig: new WeakMap<object, Text>(), context: new WeakMap<object, Text>() };
+
+/**
+ * The settings that `args` has, with a kubeconfig object as JSON. An empty or missing value stays as it is.
+ *
+ * @param prefix Precedes the name of a setting in the error for a value of another type.
+ */
+export function connectionOf(args: Partial<Record<keyof Connection, unknown>>, prefix: string): Connection {
+  const keys = (["kubeconfig", "context"] as const).filter((key) => args[key] !== undefined);
+  return Object.fromEntries(keys.map((key) => [key, textInput(key, args[key], prefix)]));
+}
+
+function textInput(key: keyof Connection, input: unknown, prefix: string): Text {
+  if (!holdsOutput(input)) return settingText(key, input, prefix);
+  const text = converted[key].get(input) ?? derive([input], ([value]) => settingText(key, value, prefix));
+  converted[key].set(input, text);
+  return text;
+}
+
+function holdsOutput(input: unknown): input is object {
+  return (
+    isUnresolved(input) || ((isMap(input) || Array.isArray(input)) && Object.values(input).some(holdsOutput))
+  );
+}
+
+/** @throws RunError for a value that is not understood. It must not count as unset, which selects the shell's cluster. */
+export function settingText(key: string, value: unknown, prefix: string): string | undefined {
+  // A JavaScript program can pass `null`, which the providers treat like `undefined`.
+  if (typeof value === "string" || value === undefined || value === null) return value as string | undefined;
+  if (key === "kubeconfig" && isMap(value)) return canonical(value);
+  const expected = key === "kubeconfig" ? "a string or an object" : "a string";
+  throw new pulumi.RunError(
+    withCode("InvalidArgument", `${prefix}${key} must be ${expected}, not ${describeType(value)}.`),
+  );
+}
