@@ -16,6 +16,17 @@ describe("the manual's lists and addresses", () => {
     );
   });
 
+  it("lists each hidden property and annotation that a release has stored", () => {
+    const page = readFile("docs/development/stored-formats.md").replaceAll("`pulumi-cosi/", "`");
+    const entries = distinct(readFile("test/compat/fixtures/api.tsv"), /\t(state|name):.*/g).join("\n");
+    const keys = distinct(entries, /\b__\w+|(?<=name:pulumi-cosi\/)[\w-]+/g);
+    assert.ok(keys.length > 50);
+    assert.deepEqual(
+      keys.filter((key) => !page.includes(`\`${key}\``)),
+      [],
+    );
+  });
+
   it("explains each resource that a preview shows, except those of the frozen models", () => {
     const page = readFile("docs/preview-resources.md");
     const types = [...resourceTypes.keys()].filter((type) => !type.includes("2020"));
