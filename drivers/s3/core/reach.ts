@@ -27,6 +27,8 @@ export interface ReachSources {
   readonly policyRestrictsKeys?: boolean | undefined;
   /** A pattern of the ARNs that name a user in a bucket policy. */
   readonly principalOf?: (user: string) => Promise<string>;
+  /** The user ID of the driver's key. Only for a store that may be Ceph, where the ID starts with the user's tenant. */
+  readonly administrator?: () => Promise<string>;
   /** The S3 API serves only keys, and the driver has none of its own. */
   readonly servesOnlyKeys?: true;
   /** Only for a store that reports a bucket's usage and its quota in one request. */
@@ -99,7 +101,7 @@ export async function findReach(
     accountsUnchecked,
     isDeletedWithObjects,
     policyRestrictsKeys: reach.policyRestrictsKeys,
-    anonymous: reach.servesOnlyKeys ? undefined : await tryAnonymously(store, bucket),
+    anonymous: reach.servesOnlyKeys ? undefined : await tryAnonymously(store, bucket, reach.administrator),
     reachedLimits: await reachedLimits(reach, bucket),
   };
 }

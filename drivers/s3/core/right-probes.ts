@@ -44,13 +44,27 @@ export async function tryRights(client: S3Client, permission: Permission): Promi
   });
 }
 
-export async function tryAnonymously({ s3, withKey }: Store, bucket: string): Promise<TriedRights> {
+/**
+ * Ceph takes a bucket's tenant from the caller. Without a key, a plain name therefore leads to a bucket outside all
+ * tenants, so nothing is tried while the tenant is unknown.
+ *
+ * @param administrator - see `ReachSources.administrator`.
+ */
+export async function tryAnonymously(
+  { s3, withKey }: Store,
+  bucket: string,
+  administrator = () => Promise.resolve(""),
+): Promise<TriedRights> {
+  const user = await administrator().catch(() => undefined);
+  if (user === undefined) return triedRights({});
+  const [, tenant] = /^([^$]+)\$/.exec(user) ?? [];
+  const qualified = tenant === undefined ? bucket : `${tenant}:${bucket}`;
   const anonymous = withKey(NO_KEY);
-  const { outcome: list, object: listed } = await tryListing(anonymous, bucket);
+  const { outcome: list, object: listed } = await tryListing(anonymous, qualified);
   const object = list === "denied" ? (await tryListing(s3, bucket)).object : listed;
   return triedRights({
     list,
-    read: object === undefined ? undefined : await tryReading(anonymous, bucket, object),
+    read: object === undefined ? undefined : await tryReading(anonymous, qualified, object),
   });
 }
 

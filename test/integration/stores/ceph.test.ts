@@ -3,7 +3,10 @@ import { execFile } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { status } from "@grpc/grpc-js";
+import { createLog } from "../../../drivers/common/log";
 import { encodeRecord } from "../../../drivers/s3/backends/record-text";
+import { readDriverConfig } from "../../../drivers/s3/config";
+import { createDriver } from "../../../drivers/s3/core/driver";
 import { accountUserName } from "../../../drivers/s3/core/user-names";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { directFetch } from "../../../tools/local/direct-fetch";
@@ -108,6 +111,24 @@ for (const release of STORE_NAMES.filter(isCephRelease)) {
       assert.deepEqual(await inventory(administratorOf(store)), before);
       assert.equal((await stranger.listObjectsV2({ Bucket })).KeyCount, 2);
     });
+
+    for (const backend of ["ceph", "s3"] as const) {
+      it(`tries anonymous access to a tenant's own bucket, not a namesake, with the ${backend} backend`, async () => {
+        const Bucket = `probed-${backend}`;
+        const [ours, theirs] = [s3Client(inTenant), s3Client(await user(`publisher-${backend}`))];
+        const config = { ...readDriverConfig(driverEnvironment(inTenant)).store, backend };
+        const driver = createDriver(DRIVER, config, createLog("error"));
+        const tried = async () => (await driver.reachOf(Bucket, { withAccounts: false })).anonymous;
+        const object = { Bucket, Key: "a", Body: "data" };
+        await theirs.createBucket({ Bucket, ACL: "public-read" });
+        await theirs.putObject({ ...object, ACL: "public-read" });
+        await ours.createBucket({ Bucket });
+        await ours.putObject(object);
+        assert.deepEqual(await tried(), { allowed: [], denied: ["list", "read"] });
+        await ours.putObject({ ...object, ACL: "public-read" });
+        assert.deepEqual(await tried(), { allowed: ["read"], denied: ["list"] });
+      });
+    }
 
     if (cephHas(release, "tenantNeedsMetadataCapability")) {
       it("names the capability that an administrator in a tenant lacks, and leaves no account", async () => {

@@ -39,6 +39,7 @@ export function cephReach({ s3 }: Store, api: CephApi, users: CephUsers, listing
       "the ACLs of objects",
     ],
     policyRestrictsKeys: true,
+    administrator: () => api.administrator(),
     principalOf: async (user) =>
       `arn:aws:iam::${(await api.userPrefix()).slice(0, -1)}:user/${plainUserName(user)}`,
     async usageOf(bucket) {

@@ -1,4 +1,5 @@
 import { Readable } from "node:stream";
+import { ListBucketsCommand } from "@aws-sdk/client-s3";
 import { forEveryRight } from "../../../../provider/contracts/extension/key-rights";
 import { DriverError } from "../../../common/driver-error";
 import { isAtAmazon, partitionOf } from "../../aws-partition";
@@ -46,6 +47,10 @@ export function plainBackend(context: BackendContext): Backend {
     reach: {
       searches: [aclGrants(s3)],
       unlisted: [`keys, and public access that is set outside S3, because ${NO_USERS}`],
+      async administrator() {
+        const request = new ListBucketsCommand(hosted.omitsPageSize ? {} : { MaxBuckets: 1 });
+        return (await s3.send(request)).Owner?.ID ?? "";
+      },
     },
     unsupported: buckets.unsupported,
     recordsAreOptional: true,
