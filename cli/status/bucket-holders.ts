@@ -1,6 +1,7 @@
 // Turns the driver's response into the list of those who can reach a bucket. Makes no request.
 import type { GetBucketReachResponse } from "../../gen/extension.v1/pulumicosi/extension/v1/reach";
 import { readBucketPolicy } from "../../policy/resources/bucket-policy";
+import { policyFor } from "../../provider/contracts/extension/policy";
 import {
   permissionsIn,
   principalsOf,
@@ -8,7 +9,7 @@ import {
   type BucketPermission,
   type PolicyStatement,
 } from "../../provider/contracts/extension/policy-rights";
-import { readList } from "../../provider/util/values";
+import { readList, readString } from "../../provider/util/values";
 import { containsHidden, hiddenOrValue } from "../review/values";
 import type { Entry } from "./stored-access";
 
@@ -67,11 +68,12 @@ export function hasSecretPolicy(declarations: readonly Entry[]): boolean {
   );
 }
 
-/** The policies that the program gives a bucket. */
-export function declaredPolicies(declarations: readonly Entry[]): unknown[] {
+/** The policies that the program gives a bucket, as the store receives them. */
+export function declaredPolicies(bucketId: string, declarations: readonly Entry[]): string[] {
   return declarations
     .filter((entry) => !hasCopiedPolicy(entry))
-    .flatMap(({ outputs }) => policyPaths.map((path) => hiddenOrValue(outputs, path)));
+    .flatMap(({ outputs }) => policyPaths.map((path) => hiddenOrValue(outputs, path)))
+    .map((policy) => policyFor(bucketId, readString(policy)));
 }
 
 /** A refresh replaces a changed policy in the state with the store's. Until the next update, it declares nothing. */

@@ -109,7 +109,7 @@ function judgePolicy(
   declarations: readonly Entry[],
 ): Omit<Judgement, "checks"> {
   const isDeclared = ({ right }: JudgedRight) =>
-    declaredPolicies(declarations)
+    declaredPolicies(id, declarations)
       .map((policy) => denialsIn(policy, id, right, granted))
       .some(({ certain, possible }) => certain.length + possible.length > 0);
   const denied = judged.filter(({ deniedBy = [] }) => deniedBy.length > 0);

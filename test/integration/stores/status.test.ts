@@ -107,6 +107,21 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     testNamedDenial(stack, "");
     testFullQuota(stack);
 
+    const policy = policyOf("${bucket}", ["DeleteObject"]);
+    for (const [input, value] of Object.entries({
+      settings: { policy },
+      parameters: { bucketPolicy: policy },
+    })) {
+      it(`notes a denial that ${input} declares with the placeholder for the bucket, also after a refresh`, async () => {
+        for (const command of ["up", "refresh"] as const) {
+          await up({ [input]: value }, undefined, { command });
+          const { verdict, notes } = await status();
+          assert.equal(verdict, "0");
+          assert.match(notes.join(), /^The program's policy .*: delete\.$/);
+        }
+      });
+    }
+
     it("adds no finding for an accepted policy that admits the key only from other addresses", async () => {
       await up();
       const Condition = { NotIpAddress: { "aws:SourceIp": "192.0.2.0/24" } };
