@@ -6,6 +6,7 @@ import { rejectedAtAddress } from "../../provider/resources/bucket-access/findin
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
+import { isDataType } from "../review/resources";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
@@ -73,27 +74,33 @@ function missingBucketAdvice(declarations: readonly Entry[], noun: string): stri
   return `This stack has only adopted it, ${restore} Otherwise set ${input} to another ${noun}, or remove the resource, and run \`pulumi up\`.`;
 }
 
-function ofKey({ source, entry }: StoredAccess, { key }: Observation): Finding[] {
+function ofKey(access: StoredAccess, { key, trial }: Observation): Finding[] {
   if (key === "works" || isUnchecked(key)) return [];
   const messages = {
     dead: "The store rejects the key. Run `pulumi up --refresh` to give the account a new secret.",
-    missing: `${source === "controller" ? "The BucketAccess is not in the cluster" : "The account is not in the store"}. Run \`pulumi up --refresh\` to get a new key.`,
+    missing: `${access.source === "controller" ? "The BucketAccess is not in the cluster" : "The account is not in the store"}. Run \`pulumi up --refresh\` to get a new key.`,
     rejected: rejectedAtAddress,
     disabled:
       "The account is disabled, perhaps to stop a leak. If that was a mistake, enable it in the store. Otherwise change rotation.trigger and run `pulumi up`.",
   };
-  const isAdopted = source === "driver" && retainedAccount(typed<AccessOutputs>(entry)) !== undefined;
-  const message = isAdopted ? adoptedKeyMessage(key) : messages[key];
+  const problem =
+    key === "rejected"
+      ? "rejects the key's signature. Either its secret is wrong, or a proxy changes the Host header."
+      : "does not know the key.";
+  const message = trial ? `The store at ${trial.address} ${problem} ${newKeyAdvice(access)}` : messages[key];
   return [{ code: "dead-key", summary: `key ${key === "missing" ? "dead" : key}`, message }];
 }
 
-/** No update reissues an adopted key, so the user has to supply one that works. */
-function adoptedKeyMessage(key: Observation["key"]): string {
-  const problem =
-    key === "rejected"
-      ? "The store rejects the adopted key's signature. Either its secret is wrong, or a proxy changes the Host header."
-      : "The store does not know the adopted key.";
-  return `${problem} Pass a working key in existingAccount, and run \`pulumi up\`. If a resource of the stack issues the key, give that resource a new name.`;
+/** For a key that no refresh reissues. The steps need no credentials of the store, and no rights outside the namespace. */
+function newKeyAdvice({ source, entry, secret }: StoredAccess): string {
+  if (source === "driver" && retainedAccount(typed<AccessOutputs>(entry)) !== undefined)
+    return "Pass a working key in existingAccount, and run `pulumi up`. If a resource of the stack issues the key, give that resource a new name.";
+  if (isDataType(entry.type))
+    return "Run `pulumi up --refresh`, in case the operator has replaced the key. Otherwise ask the store's administrator to restore the key. Do not delete the claim, because that can delete the bucket.";
+  if (entry.outputs["adopted"] === true)
+    return "An adopted access cannot rotate. Declare an access with another name and Secret in its place, without adopt, and run `pulumi up`.";
+  const rotate = "Change rotation.trigger and run `pulumi up` to get a new key.";
+  return secret?.isControllers ? `${rotate} Workloads must then use the secretName output.` : rotate;
 }
 
 function ofSecret(

@@ -36,6 +36,13 @@ export function judgeRights(access: StoredAccess, observed: Observation | undefi
   for (const [index, { id, shown: bucket }] of bucketsOf(access).entries()) {
     const granted = observed?.granted?.[index];
     if (granted === undefined) {
+      if (index === 0 && observed?.trial?.outcome === "accepted")
+        checks.push({
+          bucket,
+          statement: "rights",
+          method: "tried",
+          detail: `list, at ${observed.trial.address}`,
+        });
       const method = isCompared ? "read from the store" : "not checked";
       checks.push({ bucket, statement: "rights", method, detail: "the account's own rights" });
       continue;

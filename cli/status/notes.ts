@@ -5,13 +5,17 @@ import { hiddenOrValue } from "../review/values";
 import type { Observation } from "./observer";
 import { bucketsOf, isDatabase, type StoredAccess } from "./stored-access";
 
-export function notesOfUse(access: StoredAccess, { key, publicAccess }: Observation): string[] {
+export function notesOfUse(access: StoredAccess, { key, trial, publicAccess }: Observation): string[] {
   const ofQuotas = bucketsOf(access).flatMap(({ shown }, index) => {
     const limits = publicAccess?.responses[index]?.reachedLimits ?? [];
     return limits.length === 0
       ? []
       : `Bucket ${shown} has reached its quota of ${limits.join(" and ")}, so the store rejects new objects.`;
   });
+  if (trial?.outcome === "badSignature" && key !== "rejected") {
+    const ofSignature = `The store at ${trial.address} rejects the key's signature. Either the key has a new secret, or a proxy changes the Host header. If the workloads fail too, replace the key.`;
+    return [...ofQuotas, ofSignature];
+  }
   const ofEndpoint =
     "Workloads get another endpoint than the Driver's, from clientEndpoint or endpointOverride. It was not tried.";
   return key === "works" && !isDatabase(access.entry) && hasOtherEndpoint(access)

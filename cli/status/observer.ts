@@ -10,7 +10,6 @@ import { retainedAccount } from "../../provider/resources/bucket-access/existing
 import {
   findRevoked,
   observeAccess,
-  tryAdoptedKey,
   type AccessObservation,
 } from "../../provider/resources/bucket-access/observation";
 import { accountOf } from "../../provider/resources/bucket-access/replacement";
@@ -31,6 +30,7 @@ import { canonical, readRecord, readString } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
+import { KeyTrials, type TriedKey } from "./key-trial";
 import { ReachObserver, type PublicObservation } from "./reach-observer";
 import {
   bucketKeyOf,
@@ -45,7 +45,7 @@ import { WorkloadIndex } from "./workload-index";
 import { findEdits } from "./written-entries";
 
 /** What the store and the cluster have for one access. */
-export interface Observation extends AccessObservation {
+export interface Observation extends AccessObservation, Pick<TriedKey, "trial"> {
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
   /** For each bucket of the access, its ownership record, if that was compared. */
@@ -72,13 +72,14 @@ const encrypted: Unknown = {
 };
 
 const onlyController: Unknown = {
-  reason: "in controller mode, only the controller can ask the store.",
+  reason: "in controller mode, only the controller can read accounts in the store.",
   isPermanent: true,
 };
 
 export class Observer {
   readonly #workloads: WorkloadIndex;
   readonly #reach: ReachObserver;
+  readonly #trials: KeyTrials;
   /** The calls for one bucket run in turn anyway. If the store stops, the accesses that queue here make none. */
   readonly #buckets = new KeyedLock();
   readonly #clusters = new Map<string, Promise<KubernetesClient>>();
@@ -91,6 +92,7 @@ export class Observer {
   ) {
     this.#workloads = new WorkloadIndex(ctx);
     this.#reach = new ReachObserver(ctx);
+    this.#trials = new KeyTrials(ctx);
   }
 
   /** For each bucket of an observed access, everyone who can reach it. */
@@ -112,7 +114,16 @@ export class Observer {
         : this.#buckets.run(bucketKeyOf(entry), () => this.#inStore(access)),
       secret && this.#inCluster(this.#accountOf(access), locationOf(secret), access.written),
     ]);
-    return { ...store, ...(inCluster && { secret: inCluster }) };
+    const tried =
+      needsTrial(access, store) && (await this.#trials.try(access, () => this.#apiServerOf(access)));
+    return { ...store, ...tried, ...(inCluster && { secret: inCluster }) };
+  }
+
+  /** The check of the Secret reports a cluster that cannot be reached. */
+  async #apiServerOf({ secret }: StoredAccess): Promise<string | undefined> {
+    const client =
+      secret && (await this.#connect(locationOf(secret).kubernetes ?? {}).catch(() => undefined));
+    return client?.server;
   }
 
   async #inStore(access: StoredAccess): Promise<Observation> {
@@ -130,9 +141,7 @@ export class Observer {
       isUnchecked(observed.key) && isUnchecked(observed.rights)
         ? observed.key
         : await storeScope.run(accessGuard(this.ctx).scopeOf(outputs), () => findRevoked(this.ctx, outputs));
-    const key =
-      retainedAccount(outputs) === undefined ? observed.key : await tryAdoptedKey(this.ctx, outputs);
-    return { ...observed, key, revoked, ...(await this.#ofBuckets(access)) };
+    return { ...observed, revoked, ...(await this.#ofBuckets(access)) };
   }
 
   async #ofBuckets(
@@ -246,6 +255,17 @@ export class Observer {
       typed<AccessOutputs>({ outputs: { ...entry.outputs, accountId: accountId ?? name, granted } }),
     );
   }
+}
+
+/** True if no driver will ever report on the account. The 2020 models are frozen, and have no rotation to advise. */
+function needsTrial({ source, entry }: StoredAccess, { key, untracked }: Observation): boolean {
+  if (![key, untracked].every((result) => isUnchecked(result) && result.isPermanent)) return false;
+  if (source !== "driver") return source === "controller";
+  const outputs = typed<AccessOutputs>(entry);
+  const isFrozen = [outputs.driver.contract, outputs.objects?.model].some((name) =>
+    name?.startsWith("cosi-2020"),
+  );
+  return !isFrozen || retainedAccount(outputs) !== undefined;
 }
 
 /** The clusters that hold the Secrets of the accesses. */

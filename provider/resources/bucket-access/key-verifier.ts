@@ -44,18 +44,18 @@ export class KeyVerifier {
   }
 
   /**
-   * Tries a key once at the Driver's own address, whether or not verification is on. The address in the credentials is
-   * meant for Pods, and may lead to another server from this machine, so it is never tried.
+   * Tries a key once at the Driver's own address, whether or not verification is on.
    *
+   * @param send Makes the request.
    * @returns `undefined` if there is no S3 key, or the Driver's settings have no address.
    */
   static async tryAtDriver(
     ctx: RunContext,
-    access: CheckedInputs,
-    granted: GrantedCredentials | null,
+    access: CheckedInputs & { readonly granted: GrantedCredentials | null },
+    send: typeof probeBucket,
   ): Promise<ProbeResult | undefined> {
     if (addressOf(ctx.drivers.current(access.driver)) === undefined) return undefined;
-    return KeyVerifier.of(ctx, access, granted)?.probe();
+    return KeyVerifier.of(ctx, access, access.granted)?.probe(send);
   }
 
   private static of(
@@ -190,13 +190,13 @@ export class KeyVerifier {
     return result;
   }
 
-  private async probe(): Promise<ProbeResult> {
+  private async probe(send = probeBucket): Promise<ProbeResult> {
     let result: ProbeResult = {
       outcome: "inconclusive",
       detail: "verification needs an S3 key, an endpoint and Signature Version 4",
     };
     for (const target of this.targets) {
-      result = await this.probeTarget(target);
+      result = await this.probeTarget(target, send);
       if (result.outcome !== "unreachable") break;
     }
     return result;
@@ -206,16 +206,16 @@ export class KeyVerifier {
    * Probes one address. A store behind a Kubernetes Service is reached through the Driver's port forward, which
    * supplies the endpoint and a local socket.
    */
-  private async probeTarget(given: ProbeTarget): Promise<ProbeResult> {
+  private async probeTarget(given: ProbeTarget, send: typeof probeBucket): Promise<ProbeResult> {
     try {
       const target = {
         ...given,
         caBundle: given.caBundle ?? (await connect(this.ctx, this.access.driver).caBundle()),
       };
       const route = await findRoute(this.ctx.connections, this.ctx.drivers.current(this.access.driver));
-      if (route === undefined) return await probeBucket(target);
+      if (route === undefined) return await send(target);
       const result = await route.during((folder) =>
-        probeBucket({ ...target, endpoint: route.endpoint, socketPath: join(folder, socketNames.s3) }),
+        send({ ...target, endpoint: route.endpoint, socketPath: join(folder, socketNames.s3) }),
       );
       return { ...result, detail: route.failure?.detail ?? result.detail };
     } catch (error) {

@@ -26,7 +26,6 @@ import { connect, driverNameOf } from "../driver/driver-reference";
 import { tryStore } from "../store/store-presence";
 import { retainedAccount } from "./existing-account";
 import { maskGranted } from "./granted-secrets";
-import { KeyVerifier } from "./key-verifier";
 import { knownLineageOf, stackFactsOf } from "./lineage";
 import { keyIn } from "./login";
 import type { AccessOutputs } from "./state";
@@ -110,23 +109,6 @@ export async function observeAccess(
     const isProven = scope.presence === "missing" || (!isUnchecked(untracked) && untracked.some(isOfLineage));
     return isProven ? { key: "missing", rights: { extra: [], lost: [] }, untracked } : unproven;
   });
-}
-
-/**
- * Tries an adopted key at the store, because no driver has a record of it. Only a rejection is a finding. This machine may
- * have no route to the store, and a valid key may lack the right to list, so neither counts as a failed check.
- */
-export async function tryAdoptedKey(
-  ctx: RunContext,
-  access: AccessOutputs,
-): Promise<AccountObservation["key"]> {
-  maskGranted(ctx, access);
-  const result = await KeyVerifier.tryAtDriver(ctx, access, access.granted);
-  if (result?.outcome === "accepted") return "works";
-  if (result?.outcome === "rejected") return "dead";
-  if (result?.outcome === "badSignature") return "rejected";
-  const detail = result?.detail ?? "only an S3 key is tried, at the endpoint in the Driver's settings";
-  return { reason: `the account is adopted, and ${detail}`, isPermanent: true };
 }
 
 /**

@@ -39,7 +39,7 @@ export interface ProbeResult {
 const timeoutMilliseconds = 10_000;
 
 /** Lists at most one object, in a single request. HeadBucket would not do: its errors have no code. */
-export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
+export async function probeBucket(target: ProbeTarget, signal?: AbortSignal): Promise<ProbeResult> {
   // Loaded on demand, because most programs never probe.
   const { S3Client, ListObjectsV2Command, S3ServiceException } = await import("@aws-sdk/client-s3");
   const { endpoint, region, accessKeyId, secretAccessKey } = target;
@@ -61,7 +61,7 @@ export async function probeBucket(target: ProbeTarget): Promise<ProbeResult> {
     signOnlyRequiredHeaders(client);
     const list = new ListObjectsV2Command({ Bucket: target.bucket, Prefix: target.prefix, MaxKeys: 1 });
     const { Name } = await client.send(list, {
-      abortSignal: AbortSignal.timeout(timeoutMilliseconds),
+      abortSignal: signal ?? AbortSignal.timeout(timeoutMilliseconds),
     });
     // Status 200 alone proves nothing, because a proxy's login page has it too. A real listing names the bucket.
     return Name === undefined

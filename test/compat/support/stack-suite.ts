@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as path from "node:path";
+import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { accessesIn } from "../../support/cli/status";
 import { runProgram } from "../../support/packaging/installed-package";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
@@ -77,11 +78,15 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
         const { environment, folder: cwd, variables } = sandbox.stack;
         const PATH = [path.dirname(environment.pulumi), environment.env["PATH"]].join(path.delimiter);
         const cli = path.join(__dirname, "../../../dist/cli/main.js");
-        const env = { ...environment.env, ...variables, PATH };
+        // The fixtures have a made-up endpoint, at which the command tries some keys. This proxy opens no tunnel.
+        const proxy = await startFaultProxy("http://127.0.0.1");
+        proxy.actionFor = () => "refuse";
+        const viaProxy = { HTTPS_PROXY: proxy.endpoint, NO_PROXY: "127.0.0.1" };
+        const env = { ...environment.env, ...variables, ...viaProxy, PATH };
         const { code, text, stdout } = await runProgram(process.execPath, [cli, "status", "--json"], {
           cwd,
           env,
-        });
+        }).finally(() => proxy.stop());
         assert.ok(code <= 1, text);
         const accesses = accessesIn({ out: stdout });
         assert.notEqual(accesses.length, 0);

@@ -1,7 +1,12 @@
 import assert from "node:assert/strict";
 import { iamClient } from "../../../tools/local/stores/clients";
 import { useStatusStack } from "../../support/cli/status-stack";
-import { testDenials, testRecreatedBucket, testSeaweedfsActions } from "../../support/cli/status-statements";
+import {
+  testDenials,
+  testRecreatedBucket,
+  testSeaweedfsActions,
+  testTriedKey,
+} from "../../support/cli/status-statements";
 
 describe("the statements of pulumi-cosi status on further stores, with a simulated engine", () => {
   describe("on SeaweedFS", () => {
@@ -11,6 +16,7 @@ describe("the statements of pulumi-cosi status on further stores, with a simulat
   describe("on SeaweedFS 4.18", () => {
     const stack = useStatusStack("seaweedfs-4.18");
     testDenials(stack);
+    testTriedKey(stack);
     testRecreatedBucket(stack, "Retain");
     testSeaweedfsActions(stack, { isOld: true });
 

@@ -10,6 +10,7 @@ import {
   testNamedDenial,
   testRecreatedBucket,
   testSeaweedfsActions,
+  testTriedKey,
 } from "../../support/cli/status-statements";
 
 describe("the statements of pulumi-cosi status, with a simulated engine", () => {
@@ -17,6 +18,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     const stack = useStatusStack("seaweedfs");
     const { store, bucket, up, status } = stack;
     testDenials(stack);
+    testTriedKey(stack);
     testNamedDenial(stack, "000000000000");
     testSeaweedfsActions(stack);
 
@@ -44,6 +46,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     const stack = useStatusStack("minio");
     const { store, otherStack, bucket, up, run, status, application } = stack;
     testRecreatedBucket(stack, "Delete");
+    testTriedKey(stack);
 
     it("says how each statement was established, and ignores the denials that MinIO ignores", async () => {
       const narrow = { parameters: { prefix: "in/", allowDelete: "false" } };
@@ -105,6 +108,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     const stack = useStatusStack("ceph");
     const { store, bucket, up, status, outputsOf, application } = stack;
     testNamedDenial(stack, "");
+    testTriedKey(stack);
     testFullQuota(stack);
 
     const policy = policyOf("${bucket}", ["DeleteObject"]);
@@ -154,6 +158,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
   describe("on Garage", () => {
     const stack = useStatusStack("garage");
     testRecreatedBucket(stack, "Retain");
+    testTriedKey(stack);
     testFullQuota(stack);
   });
 });

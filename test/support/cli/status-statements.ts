@@ -152,6 +152,41 @@ export function testRecreatedBucket(
   });
 }
 
+/** The Driver has no address and does not know the key, as with another vendor's driver. */
+export function testTriedKey({ store, bucket, up, status }: Stack): void {
+  it("tells an unknown key from a bad signature and a denial, at the endpoint in the state", async () => {
+    const administrator = administratorOf(store());
+    const keyFor = async (name: string) =>
+      administrator.createUser(`user-${name}`, await administrator.createBucket(name));
+    const own = await keyFor(bucket());
+    const keys = {
+      app: own,
+      absent: { ...own, accessKeyId: `GK${"0".repeat(24)}` },
+      mistyped: { ...own, secretAccessKey: "an-incorrect-secret" },
+      denied: await keyFor(`other-${bucket()}`),
+    };
+    const accesses = Object.entries(keys).map(
+      ([accountId, key]) => [accountId, { existingAccount: { accountId, ...key } }] as const,
+    );
+    await up({ existingBucketId: bucket() }, Object.fromEntries(accesses));
+    const { verdict, of } = await status();
+    assert.equal(verdict, "1 absent:dead-key");
+    assert.deepEqual(
+      Object.keys(keys).map((name) => [
+        of(name).keys[0]?.atStore,
+        of(name).notes.join().includes("signature"),
+      ]),
+      [
+        ["works", false],
+        ["dead", false],
+        ["unknown", true],
+        ["unknown", false],
+      ],
+    );
+    assert.match(of("denied").unchecked[0]?.reason ?? "", /returned AccessDenied/);
+  });
+}
+
 /** For a store that reports a bucket's usage. */
 export function testFullQuota({ bucket, up, status, application }: Stack): void {
   it("notes a full quota, and tries reading once there is an object", async () => {

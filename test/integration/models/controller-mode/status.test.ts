@@ -1,0 +1,215 @@
+import assert from "node:assert/strict";
+import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { secretKind } from "../../../../provider/kubernetes/object";
+import { secretOutput } from "../../../../provider/util/values";
+import { administratorOf } from "../../../../tools/local/stores/administrator";
+import { adminClient } from "../../../../tools/local/stores/clients";
+import { startFaultProxy, type FaultProxy } from "../../../drivers/s3/support/fault-proxy";
+import { CertificateAuthority } from "../../../support/certificate-authority";
+import { accessesIn, runStatus } from "../../../support/cli/status";
+import { alwaysOkDriver, answers, paths } from "../../../support/cosi-v1alpha1";
+import { withEnvironment } from "../../../support/environment";
+import {
+  startControllerEnvironment,
+  type ControllerEnvironment,
+} from "../../../support/models/controller-mode/environment";
+import type {
+  Declaration,
+  Executor,
+  Invocation,
+  StackExecutor,
+} from "../../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
+import { TlsProxy } from "../../../support/tls-proxy";
+
+describe("pulumi-cosi status for a team, on MinIO with a simulated engine and stand-in controllers", function () {
+  const stops: (() => unknown)[] = [];
+  let env: ControllerEnvironment, executor: Executor, stack: StackExecutor, proxy: FaultProxy;
+  let namespace: string, variables: Record<string, string>, requests: string[];
+  let count = 0;
+
+  before(async function () {
+    env = await skipIfUnavailable(this, "minio", startControllerEnvironment({ storeName: "minio" }));
+    stops.unshift(() => env.stop());
+    executor = await simulatedExecutor();
+    stops.unshift(() => executor.stop());
+    proxy = await startFaultProxy(env.store.endpoint);
+    stops.unshift(() => proxy.stop());
+  });
+  beforeEach(async () => {
+    namespace = `team-${++count}`;
+    await env.cluster.createNamespace(namespace);
+    variables = { KUBECONFIG: await env.namespacedUser(namespace) };
+    const roleKind = { apiVersion: "rbac.authorization.k8s.io/v1", kind: "Role", plural: "roles" };
+    const { metadata, rules } = await env.cluster.get(roleKind, "team", namespace);
+    const ofWorkloads = [
+      { apiGroups: [""], resources: ["secrets"], verbs: ["create", "update", "patch", "delete"] },
+      { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
+    ];
+    await env.client.patch(roleKind, metadata, { rules: [rules, ofWorkloads].flat() });
+    stack = await executor.createStack(namespace);
+    respondWith("pass");
+  });
+  after(async () => {
+    for (const stop of stops) await stop();
+  });
+
+  function respondWith(action: ReturnType<FaultProxy["actionFor"]>): void {
+    requests = [];
+    proxy.actionFor = ({ url }) => {
+      requests.push(url);
+      return action;
+    };
+  }
+  const app = (args: object) => [{ type: "AppBucket", name: "photos", args: { namespace, ...args } }];
+  const claimed = (args: object = {}) =>
+    app({ bucketClassName: "gold", bucketAccessClassName: "keys", ...args });
+  async function up(program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<void> {
+    const result = await stack.run({ command: "up", program, variables, ...options });
+    assert.equal(result.status, "succeeded", result.output);
+  }
+  async function status(state?: readonly object[], ...args: string[]) {
+    const result = await withEnvironment(variables, async () =>
+      runStatus(state ?? (await stack.state()), "--json", ...args),
+    );
+    const [access = assert.fail(result.err)] = accessesIn(result);
+    const verdict = [result.code, access.keys[0]?.atStore, ...access.findings.map(({ code }) => code)];
+    return { ...access, verdict: verdict.join(" "), text: result.out + result.err };
+  }
+  async function expect(verdict: string, ...parts: string[]): Promise<void> {
+    const result = await status();
+    assert.equal(result.verdict, verdict, result.text);
+    for (const part of parts) assert.ok(result.text.includes(part), result.text);
+  }
+  const secret = async () => decoded(secretFormat, await env.cluster.get(secretKind, "photos", namespace));
+  const deleteKey = async () =>
+    adminClient(env.store, "minio")("DELETE", "remove-user", {
+      accessKey: (await secret())["AWS_ACCESS_KEY_ID"] ?? "",
+    });
+
+  it("finds a deleted key, and its advice works with rights in one namespace", async () => {
+    await up(claimed());
+    await expect("0 works", `list, at ${env.store.endpoint}`, '"check": "rights"');
+    await deleteKey();
+    await expect("1 dead dead-key", `${env.store.endpoint} does not know the key. Change rotation.trigger`);
+    await up(claimed({ rotation: { trigger: 1 } }));
+    await expect("0 works");
+  });
+
+  it("finds the deleted key of an ObjectBucketClaim, and its advice takes the operator's new key", async () => {
+    const program = app({ storageClassName: "gold" });
+    await up(program);
+    await expect("0 works");
+    await deleteKey();
+    await expect("1 dead dead-key", env.store.endpoint, "pulumi up --refresh", "Do not delete the claim");
+    const key = await env.driver.grant((await secret())["BUCKET_NAME"] ?? "", "replacement");
+    const stringData = { AWS_ACCESS_KEY_ID: key.accessKeyId, AWS_SECRET_ACCESS_KEY: key.secretAccessKey };
+    await env.client.patch(secretKind, { namespace, name: "photos-obc" }, { stringData });
+    await up(program, { refresh: true });
+    await expect("0 works");
+  });
+
+  it("finds the deleted key of a vendor's fake driver, and names no secret endpoint", async () => {
+    const { endpoint, region } = env.store;
+    await administratorOf(env.store).createBucket(namespace);
+    const vendor = alwaysOkDriver().on(paths.grant, async (body) => {
+      const key = await env.driver.grant(namespace, DriverGrantBucketAccessRequest.decode(body).name);
+      return answers.granted(key.accountId, {
+        endpoint,
+        region,
+        accessKeyID: key.accessKeyId,
+        accessSecretKey: key.secretAccessKey,
+      });
+    });
+    await vendor.start();
+    stops.unshift(vendor.stop.bind(vendor));
+    const program = (trigger: number) => [
+      { type: "Driver", name: "vendor", args: { endpoint: vendor.endpoint } },
+      ...app({ driver: { $resource: "vendor" }, bucketName: namespace, rotation: { trigger } }),
+    ];
+    await up(program(1));
+    await expect("0 works");
+    await deleteKey();
+    await expect("1 dead dead-key", `${endpoint} does not know the key. Change rotation.trigger`);
+    const hidden = await status(
+      (await stack.state()).map(({ urn, outputs }) => ({
+        urn,
+        outputs: { ...outputs, endpoint: secretOutput(endpoint) },
+      })),
+    );
+    assert.deepEqual([hidden.verdict, hidden.text.includes(endpoint)], ["1 dead dead-key", false]);
+    await up(program(2));
+    await expect("0 works");
+  });
+
+  it("sends nothing to an endpoint that was edited into the Secret, even after refreshes", async () => {
+    await up(claimed());
+    await env.client.patch(
+      secretKind,
+      { namespace, name: "photos" },
+      { stringData: { AWS_ENDPOINT_URL_S3: proxy.endpoint } },
+    );
+    for (let refreshes = 0; refreshes < 3; refreshes++) {
+      assert.deepEqual([(await status()).keys[0]?.atStore, requests], ["works", []]);
+      await up(claimed(), { command: "refresh" });
+    }
+  });
+
+  it("contacts nothing offline, follows no redirect, and waits once for an endpoint that does not respond", async () => {
+    await up(claimed({ endpointOverride: proxy.endpoint }));
+    assert.deepEqual([(await status(undefined, "--offline")).verdict, requests], ["0 unknown", []]);
+    for (const code of [307, 403]) {
+      respondWith({ status: code, body: "", headers: { location: `${proxy.endpoint}/elsewhere` } });
+      await expect("0 unknown");
+      assert.equal(requests.length, 1);
+    }
+
+    respondWith(new Promise(() => undefined));
+    const entries = await stack.state();
+    const copies = Array.from({ length: 40 }, (_, copy) =>
+      entries.map(({ urn, outputs }) => ({ urn: `${urn}${copy}`, outputs })),
+    );
+    assert.equal((await status(copies.flat())).verdict, "0 unknown");
+    // The command checks 16 accesses at a time.
+    assert.ok(requests.length > 0 && requests.length <= 16, `${requests.length} requests`);
+  });
+
+  it("leaves a key unknown at an untrusted certificate, and trusts caBundle", async () => {
+    const authority = new CertificateAuthority();
+    const tls = new TlsProxy(Number(new URL(env.store.endpoint).port), {
+      ...authority.issue(["127.0.0.1"]),
+      ALPNProtocols: ["http/1.1"],
+    });
+    await tls.start();
+    stops.unshift(tls.stop.bind(tls));
+    const endpointOverride = `https://127.0.0.1:${tls.port}`;
+    await up(claimed({ endpointOverride }));
+    await expect("0 unknown", "certificate");
+    await up(claimed({ endpointOverride, caBundle: authority.cert }));
+    await expect("0 works");
+  });
+
+  it("tries the name of a Service only from inside that cluster", async () => {
+    await up(claimed());
+    const state = JSON.stringify(await stack.state()).replaceAll(
+      env.store.endpoint,
+      "http://minio.storage.svc",
+    );
+    const { hostname, port } = new URL(env.client.server);
+    const results: string[] = [];
+    for (const KUBERNETES_SERVICE_HOST of ["", "127.0.0.2", hostname]) {
+      // The proxy stands in for the cluster's DNS.
+      Object.assign(variables, {
+        HTTP_PROXY: proxy.endpoint,
+        NO_PROXY: hostname,
+        KUBERNETES_SERVICE_HOST,
+        KUBERNETES_SERVICE_PORT: port,
+      });
+      const { keys, text } = await status(JSON.parse(state) as object[]);
+      results.push([keys[0]?.atStore, requests.length, text.includes("is a name inside the cluster")].join());
+    }
+    assert.deepEqual(results, ["unknown,0,true", "unknown,0,true", "works,1,false"]);
+  });
+});
