@@ -36,7 +36,11 @@ function ownerReference({ blockOwnerDeletion, ...reference }: DataOwner): OwnerR
 }
 
 /** Describes how the live object differs from the inputs. Never includes data values. */
-export function driftOf(format: DataFormat, found: KubernetesObject, inputs: DataObjectContent): string[] {
+export function driftOf(
+  format: DataFormat,
+  found: KubernetesObject,
+  inputs: DataObjectContent & { readonly drift?: readonly string[] | null | undefined },
+): string[] {
   const { finalizers = [], deletionTimestamp, labels, annotations } = found.metadata;
   const drift: string[] = [];
   if (deletionTimestamp !== undefined) drift.push("is being deleted");
@@ -44,6 +48,10 @@ export function driftOf(format: DataFormat, found: KubernetesObject, inputs: Dat
     drift.push(`finalizer ${inputs.finalizer} is missing`);
   }
   const changedKeys = keyDrift("data key", decoded(format, found), inputs.data);
+  // An earlier refresh has copied these values into the state, so only its notes show that they are not the program's.
+  const copied = (inputs.drift ?? []).filter(
+    (note) => (/^data key (\S+) was/.exec(note)?.[1] ?? "") in inputs.data,
+  );
   return [
     ...drift,
     ...(inputs.owner === undefined ? [] : ownerDrift(found, inputs.owner)),
@@ -51,7 +59,7 @@ export function driftOf(format: DataFormat, found: KubernetesObject, inputs: Dat
     ...mapDrift("annotation", inputs.annotations, annotations),
     // Some clusters make every Secret immutable. That only matters if the data is wrong.
     ...(isImmutable(found) && changedKeys.length > 0 ? ["is immutable"] : []),
-    ...changedKeys,
+    ...new Set([...copied, ...changedKeys]),
   ];
 }
 
