@@ -136,7 +136,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     const hidden = await status(
       (await stack.state()).map(({ urn, outputs }) => ({
         urn,
-        outputs: { ...outputs, endpoint: secretOutput(endpoint) },
+        outputs: { ...outputs, endpoint: { ...secretOutput({}), plaintext: JSON.stringify(endpoint) } },
       })),
     );
     assert.deepEqual([hidden.verdict, hidden.text.includes(endpoint)], ["1 dead dead-key", false]);
@@ -152,7 +152,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
       { stringData: { AWS_ENDPOINT_URL_S3: proxy.endpoint } },
     );
     for (let refreshes = 0; refreshes < 3; refreshes++) {
-      assert.deepEqual([(await status()).keys[0]?.atStore, requests], ["works", []]);
+      assert.deepEqual([(await status()).verdict, requests], ["1 works changed-secret", []]);
       await up(claimed(), { command: "refresh" });
     }
   });
