@@ -80,7 +80,7 @@ export const inventoryCommand: Command = {
     const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
     const config = states.isFromPulumi && usesCluster ? await readClusterConfig(options.stack, terminal) : {};
     return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
-      withStore(environment, async (store) => {
+      withStore(environment, warn, async (store) => {
         if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
         terminal.out(
           await adoptBuckets(

@@ -7,6 +7,7 @@ import { type StoreConfig, readDriverConfig, usesDefaultCredentials } from "../.
 import type { Backend } from "../../drivers/s3/core/backend";
 import type { AliasedBucket, ListedEntry, ListedPage } from "../../drivers/s3/core/listing";
 import { RecentWrites } from "../../drivers/s3/core/recent-writes";
+import { profileFallback } from "../../drivers/s3/core/profile-fallback";
 import { connectStore, requireDefaultCredentials } from "../../drivers/s3/core/store";
 import { isOfOtherRegion, kindOf, reasonOf } from "../../drivers/s3/core/store-error";
 import { TAG, type Tags } from "../../drivers/s3/core/tags";
@@ -41,8 +42,14 @@ export interface Scan {
 const concurrentRequests = 16;
 
 /** Connects for the duration of a task. @throws UsageError for a wrong variable; InputError if the store fails. */
-export async function withStore<T>(env: Environment, task: (store: OpenStore) => Promise<T>): Promise<T> {
+export async function withStore<T>(
+  env: Environment,
+  warn: (text: string) => void,
+  task: (store: OpenStore) => Promise<T>,
+): Promise<T> {
   const { driverName, config, log } = await configure(env);
+  const fallback = await profileFallback(config, env, log);
+  if (fallback !== undefined) warn(fallback);
   const store = connectStore(config, log);
   const address = config.s3Endpoint ?? amazonS3Url(config.region);
   try {

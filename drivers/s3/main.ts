@@ -1,10 +1,15 @@
 #!/usr/bin/env node
+import { setTimeout as sleep } from "node:timers/promises";
 import { createLog } from "../common/log";
 import { runDriver } from "../common/run-driver";
 import { readConfig, usesDefaultCredentials } from "./config";
 import { createDriver } from "./core/driver";
+import { profileFallback } from "./core/profile-fallback";
 import { requireDefaultCredentials } from "./core/store";
 import { servicesOf } from "./services";
+
+/** How long the start waits for the credentials of a profile. A later warning goes to the later calls. */
+const PROFILE_MS = 10_000;
 
 const program = {
   name: "cosi-driver-s3",
@@ -29,9 +34,16 @@ runDriver(program, async () => {
   const log = createLog(config.logLevel);
   if (usesDefaultCredentials(process.env)) await requireDefaultCredentials(config.store, log);
   const driver = createDriver(config.driverName, config.store, log);
+  const { services, calls } = servicesOf(driver, config.store, process.env, log);
+  const checked = profileFallback(config.store, process.env, log).then((warning) => {
+    if (warning !== undefined) log.info("warning", { warning });
+    calls.driverWarning = warning;
+  });
+  await Promise.race([checked, sleep(PROFILE_MS, undefined, { ref: false })]);
   return {
     socket: config.socket,
-    ...servicesOf(driver, config.store, process.env, log),
+    services,
+    calls,
     log,
     about: { driver: driver.name, endpoint: driver.endpoint },
     stop: () => driver.stop(),

@@ -85,6 +85,9 @@ export const unrecordedMetadata = "pulumi-cosi-unrecorded";
 /** Trailer with one warning for the user, from a call that succeeded. It can be repeated. */
 export const warningMetadata = "pulumi-cosi-warning-bin";
 
+/** Trailer with a warning about the driver's own configuration. Every response has it, also an error. */
+export const driverWarningMetadata = "pulumi-cosi-driver-warning-bin";
+
 /**
  * Trailer of an UNAVAILABLE call that fails until the driver's configuration is corrected. Its value is
  * {@link nothingChanged} if the store received no request that could change it.

@@ -11,6 +11,7 @@ import {
   type Succession,
   unrecordedMetadata,
   warningMetadata,
+  driverWarningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
 import { errorText } from "../../../provider/util/error-text";
@@ -77,6 +78,8 @@ export type Explain = (error: unknown, attempt: string) => DriverError;
 
 /** Serves unary calls of any contract, maps errors to status codes and logs each call. */
 export class Calls {
+  /** A warning about the driver's configuration, for every caller. */
+  driverWarning: string | undefined;
   readonly #inFlight = new Set<Promise<void>>();
 
   constructor(
@@ -100,6 +103,10 @@ export class Calls {
       const writes = new StoreWrites();
       const work = writes
         .track(() => withIssuedKey(metadata, () => this.#handle(call, request, metadata, trailers)))
+        .finally(() => {
+          if (this.driverWarning !== undefined)
+            trailers.set(driverWarningMetadata, Buffer.from(this.driverWarning));
+        })
         .then(
           (response) => {
             this.log.info("call", line(status.OK));
