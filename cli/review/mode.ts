@@ -1,22 +1,11 @@
 import { toList } from "../../policy/resources/policy-document";
+import { rightsOfModes } from "../../provider/contracts/extension/key-rights";
 import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isAccess } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown, knownProperties, readable } from "./values";
 import { defaultMode, writtenName, writtenValue } from "./written-inputs";
-
-/** The access modes of this package and its bundled drivers. */
-const rightsOf: Readonly<Record<string, readonly string[]>> = {
-  private: [],
-  connect: [],
-  ro: ["read"],
-  wo: ["write"],
-  rw: ["read", "write"],
-  readonly: ["read"],
-  readwrite: ["read", "write"],
-  admin: ["read", "write", "administer"],
-};
 
 /** Parameters that the bundled drivers read as the access mode. */
 export const modeKeys = ["accessMode", "mode"];
@@ -95,7 +84,7 @@ function widerBy(step: PlannedStep, { input, key, read }: ModeField): WiderMode 
 
 /** `undefined` for a hidden or driver-specific mode. */
 export function rightsOfMode(mode: Mode): readonly string[] | undefined {
-  return mode === null ? undefined : rightsOf[mode ?? defaultMode];
+  return mode === null ? undefined : rightsOfModes.get(mode ?? defaultMode);
 }
 
 function readMode(value: unknown): Mode {

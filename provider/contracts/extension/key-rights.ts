@@ -11,6 +11,18 @@ export interface KeyRights {
 
 export type RightsParameter = keyof KeyRights;
 
+/** The access modes of this package and its bundled drivers. */
+export const rightsOfModes: ReadonlyMap<string, readonly string[]> = new Map([
+  ["private", []],
+  ["connect", []],
+  ["ro", ["read"]],
+  ["wo", ["write"]],
+  ["rw", ["read", "write"]],
+  ["readonly", ["read"]],
+  ["readwrite", ["read", "write"]],
+  ["admin", ["read", "write", "administer"]],
+]);
+
 /** Converts between the input of a right and its parameter. */
 interface ValueType<Value> {
   /** Completes "must be". */

@@ -37,6 +37,7 @@ import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
 import { revokeUnrecorded } from "./unrecorded-account";
 import { select } from "../../util/select";
+import { replacedTerms, warnOfGainedRights } from "../gained-rights";
 
 /** What the caller knows about a grant or a revoke that it is about to send. */
 interface Attempt {
@@ -55,6 +56,11 @@ export async function grantNewAccount(
     throw earlierAttempt ? failedAccess(inputs, null, errorText(error), error) : error;
   };
   const terms = await currentTerms(ctx, inputs).catch(fail);
+  // Only the grant knows the current values of a class in the cluster.
+  warnOfGainedRights(ctx, replacedTerms(ctx.steps.of(identifyAccess(inputs))) ?? inputs, {
+    ...inputs,
+    ...terms,
+  });
   if (terms === undefined) return grantAccess(ctx, inputs, { earlierAttempt }, lifecycle);
   const grant = () => grantAccess(ctx, { ...inputs, ...terms }, { earlierAttempt }, lifecycle);
   const account = await grant().catch(async (error: unknown) => {

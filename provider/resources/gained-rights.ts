@@ -1,0 +1,114 @@
+// A missing output is `undefined`, which is also how a program asks for the default rights. Those are the widest ones of
+// a key, so every right that a key or login gains is announced.
+import {
+  parseRights,
+  rightDefinitions,
+  rightsOfModes,
+  rightsParameters,
+  type KeyRights,
+  type RightsParameter,
+} from "../contracts/extension/key-rights";
+import { contractTerms } from "../contracts/registry";
+import type { RunContext } from "../run/context";
+import { isNew, type History } from "../run/steps";
+import { containsUnknown, isUnknown, plain } from "../util/values";
+import type { AccessInputs } from "./bucket-access/inputs";
+
+type RightsInput =
+  | "parameters"
+  | "secretParameters"
+  | "policyActions"
+  | "additionalBuckets"
+  | "existingAccount"
+  | "bucketName";
+
+/** An access, or a cosi-2020-02 bucket, whose account has the bucket's `accessMode`. */
+type Terms = Pick<AccessInputs, "driver" | "logicalName"> &
+  Partial<Pick<AccessInputs, RightsInput>> & { readonly accessMode?: string };
+
+/** Replace the descriptions that quote a path, if the parameters are secret. */
+const withoutPaths: Partial<Record<RightsParameter, string>> = {
+  prefix: "access objects outside the former prefix",
+  deletePrefixes: "delete more objects",
+};
+
+/** The state of the resource that this run replaces. `--replace` passes it only to the delete. */
+export function replacedTerms(history: History<Terms>): Terms | undefined {
+  return isNew(history) ? (history.plan?.olds ?? history.stored) : undefined;
+}
+
+/** Warns of the rights that an account has beyond those of `before`. Unknown values are compared in the update. */
+export function warnOfGainedRights(
+  ctx: RunContext,
+  before: Terms | undefined,
+  inputs: Terms | undefined,
+): void {
+  if (before === undefined || inputs === undefined) return;
+  const after = plain(inputs) as Terms;
+  // Nothing enforces the parameters for an adopted key.
+  if ((before.existingAccount ?? after.existingAccount) !== undefined) return;
+  if (containsUnknown([after.parameters, after.accessMode, after.policyActions])) return;
+  const isKey = contractTerms(before.driver).object === "bucket";
+  const gained = isKey
+    ? [...gainedOnBuckets(before, after), ...gainedByLimits(before, after)]
+    : gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]);
+  if (gained.length === 0) return;
+  ctx.log.warn(
+    "access",
+    after.logicalName,
+    `its ${isKey ? "key" : "login"} gains the rights to: ${gained.join("; ")}. ` +
+      "If that is not intended, check whether an output or a configuration value is missing.",
+  );
+}
+
+/** A mode that only another driver knows cannot be compared. */
+function gainedByMode(before = "rw", after = "rw"): string[] {
+  return (
+    rightsOfModes.get(after)?.filter((right) => rightsOfModes.get(before)?.includes(right) === false) ?? []
+  );
+}
+
+function gainedOnBuckets(before: Terms, after: Terms): string[] {
+  const had = [before.bucketName, ...additionalBuckets(before).map(({ bucketName }) => bucketName)];
+  const on = (name: string | undefined) => gainedByMode(modeOf(before, name), modeOf(after, name));
+  // The policy actions of cosi-2020-07 take the place of the mode, and each driver has its own.
+  const [old, next] = [before.policyActions, after.policyActions];
+  const losesActions =
+    old?.deny?.some((action) => !next?.deny?.includes(action)) === true ||
+    (Boolean(old?.allow?.length) && !next?.allow?.length);
+  return [
+    ...(next?.allow?.length ? [] : on(after.bucketName)),
+    ...(losesActions && modeOf(after) === "rw" ? ["use actions that policyActions excluded"] : []),
+    ...additionalBuckets(after)
+      .filter(({ bucketName }) => had.includes(bucketName))
+      .flatMap(({ bucketName }) => on(bucketName).map((right) => `${right} in bucket ${bucketName}`)),
+  ];
+}
+
+function gainedByLimits(before: Terms, after: Terms): string[] {
+  const isSecret = before.secretParameters === true || after.secretParameters === true;
+  const [old, next] = [limitsOf(before), limitsOf(after)];
+  // A key that could read the whole bucket could also list it.
+  const allowBucketListing = old.allowBucketListing || (old.prefix === "" && modeOf(before) !== "wo");
+  return rightsParameters.flatMap((name) => {
+    const gain = rightDefinitions[name].gain({ ...old, allowBucketListing }, next);
+    return gain === undefined ? [] : ((isSecret ? withoutPaths[name] : undefined) ?? gain);
+  });
+}
+
+/** A read-only key neither deletes nor locks, whatever its parameters allow. */
+function limitsOf(terms: Terms): KeyRights {
+  const rights = parseRights((name) => terms.parameters?.[name]);
+  return modeOf(terms) === "ro"
+    ? { ...rights, allowDelete: false, deletePrefixes: [], allowRetention: false }
+    : rights;
+}
+
+function modeOf(terms: Terms, bucket?: string): string {
+  const entry = additionalBuckets(terms).find(({ bucketName }) => bucketName === bucket);
+  return entry?.accessMode ?? terms.accessMode ?? terms.parameters?.["accessMode"] ?? "rw";
+}
+
+function additionalBuckets({ additionalBuckets: buckets = [] }: Terms) {
+  return isUnknown(buckets) ? [] : buckets;
+}
