@@ -107,7 +107,16 @@ export function adoptionSteps(bucket: CheckedInputs, field: SettingField): strin
   // setting is added or changed. A newly adopting resource removes no setting, and may not drop a Deny statement.
   if (retain === "" && field !== "policy" && declaredFields(settings).includes(field))
     return `${adopt}, and run pulumi up.`;
-  return `Run pulumi up after each of these steps: (1) ${undoStep(field)}${retain}. (2) ${adopt}. (3) Change ${field} again.`;
+  // After drift or a move to another store, the update writes an unchanged setting, so there is nothing to undo. A retry
+  // looks the same in the state. An update that fails on the setting still records `Retain`.
+  const unchanged =
+    retain === ""
+      ? "do only step 2"
+      : 'only set deletionPolicy to "Retain", and run pulumi up for the next step';
+  return (
+    `Run pulumi up after each of these steps: (1) ${undoStep(field)}${retain}. (2) ${adopt}. (3) Change ${field} again. ` +
+    `If the program has not changed ${field}, ${unchanged}.`
+  );
 }
 
 /**
