@@ -22,6 +22,7 @@ import { errorText } from "../util/error-text";
 import { FailedResourceError } from "../pulumi/failed";
 import { ignoredEverywhere } from "../pulumi/ignored-options";
 import { errorDetail, isExpected, withCode } from "../util/errors";
+import { ignoresFilters } from "../resources/bucket/declared-rules";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 
@@ -171,11 +172,14 @@ export function providerService(
 
     diff: resourceCall(async (request: messages.DiffRequest) => {
       const kind = kindOfRequest(request);
+      const outputs = { ...fromStruct(request.getOlds()) };
+      // Ignored lifecycle rules come from the refreshed state, so they are not compared with the declared ones.
+      if (ignoresFilters(request.getIgnorechangesList())) delete outputs["__declaredRules"];
       const result = await calls.diff(
         ctx,
         kind,
         request.getId(),
-        { inputs: fromStruct(request.getOldInputs()), outputs: fromStruct(request.getOlds()) },
+        { inputs: fromStruct(request.getOldInputs()), outputs },
         fromStruct(request.getNews()),
       );
       const { DIFF_SOME, DIFF_NONE } = messages.DiffResponse.DiffChanges;

@@ -39,6 +39,7 @@ const optionNames: readonly string[] = [
   "__liveClass",
   "bucketRecord",
   "sharedSettings",
+  "__ignoresFilters",
 ] satisfies (keyof Options)[];
 
 /** Shows each call to `ctx.steps`, and passes its answer to the method. */

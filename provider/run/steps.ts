@@ -40,6 +40,8 @@ export interface Options {
   readonly bucketRecord?: BucketRecordInput;
   /** The settings that another resource of the program may declare for the same bucket. */
   readonly sharedSettings?: readonly string[];
+  /** `ignoreChanges` covers a bucket's lifecycle filters, so they can come from a refresh instead of the program. */
+  readonly __ignoresFilters?: boolean;
 }
 
 /** What the calls of this run have shown about one resource. */

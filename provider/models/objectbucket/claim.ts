@@ -59,6 +59,7 @@ import { objectBucketNameOf } from "./names";
 import { readClaim } from "./records";
 import { writePhase } from "./status";
 import { identifyChild } from "../../run/resource-id";
+import { guardFilters, rulesOfParameters } from "../../lifecycle/lost-filters";
 
 /**
  * The ObjectBucketClaim object. It is a dynamic resource because much of it is computed: the finalizer, bucket
@@ -161,6 +162,14 @@ export function createProvider(ctx: RunContext) {
           throw new CosiError(
             "ClaimImmutable",
             configChangeMessage(news, known.isExisting || news.takesBucket),
+          );
+        // The claim is written before its bucket is planned. With an unknown name or class, it may still be replaced.
+        else if (!containsUnknown([news.storageClassName, news.bucketName]))
+          guardFilters(
+            ctx.log,
+            known.bucket,
+            rulesOfParameters(olds.additionalConfig),
+            rulesOfParameters(news.additionalConfig),
           );
       }
       const compared = [

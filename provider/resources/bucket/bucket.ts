@@ -20,6 +20,7 @@ import type { BucketSettings } from "../../contracts/extension/settings";
 import { hasPlainEndpoint } from "../driver/plain-addresses";
 import { recordOutputs } from "../driver/record-input";
 import { originInput } from "../../pulumi/origin";
+import { ignoresFilters } from "./declared-rules";
 
 /** The inputs of a {@link Bucket}. */
 export interface BucketArgs {
@@ -204,6 +205,7 @@ export class Bucket extends DynamicResource {
       secretParameters: isSecretInput(args.parameters),
       secretSettings: isSecretInput(args.settings),
       sharedSettings: sharedSettingsInput(args),
+      ...(ignoresFilters(opts.ignoreChanges) && { __ignoresFilters: true }),
       nameIsSecret: isSecretInput([args.name, args.existingBucketId]),
       plainEndpoint: hasPlainEndpoint(driver.reference()),
       logicalName: name,

@@ -24,6 +24,9 @@ import {
 } from "./settings";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./bucket-guard";
+import { guardDeclaredFilters } from "./declared-rules";
+import { replacedTerms, warnOfGainedRights } from "../gained-rights";
+import { knownContract } from "../../contracts/registry";
 
 /**
  * The provider of `cosi.Bucket`. Create, update, read and delete run inside `bucketGuard`, so that the driver can
@@ -49,6 +52,8 @@ export function createProvider(ctx: RunContext) {
         history,
         check(ctx, olds, news, history, bucketTerms.resource),
       );
+      if (knownContract(news.driver.contract)?.grantsAtCreate === true)
+        warnOfGainedRights(ctx, replacedTerms(history), result.inputs);
       return checkS3Request(ctx, "bucket", olds, result, history.options);
     },
 
@@ -56,6 +61,7 @@ export function createProvider(ctx: RunContext) {
       const result = diff(ctx, olds, news, step);
       if (result.replaces?.length) return result;
       const isDeclared = step.reason === "program";
+      if (isDeclared) guardDeclaredFilters(ctx, olds, news, step.history.options);
       const changes = diffSettings(ctx, olds, news, step) || result.changes === true;
       if (isDeclared) publish(ctx, olds, news);
       if (isDeclared && !changes)

@@ -52,6 +52,7 @@ import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
 import { select } from "../../util/select";
 import { storeAddress } from "./store-name";
+import { withDeclaredRules } from "./declared-rules";
 
 /** Adds the problems of the settings to the result of `check`. */
 export function checkSettings(
@@ -153,7 +154,8 @@ export async function refreshSettings(
   ctx: RunContext,
   olds: BucketOutputs | undefined,
 ): Promise<BucketOutputs | undefined> {
-  return olds?.schemaVersion === undefined ? olds : withOverwritten(await refresh(ctx, olds), olds);
+  if (olds?.schemaVersion === undefined) return olds;
+  return withOverwritten(withDeclaredRules(await refresh(ctx, olds), olds), olds);
 }
 
 /** True if `emptyOnDelete` is set on an adopted bucket, where it has no effect. */

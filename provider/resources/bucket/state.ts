@@ -126,6 +126,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __pendingParameters?: string[];
   /** The values that the bucket's settings had before this resource first overwrote them, as JSON. */
   __overwrittenSettings?: string;
+  /** The program's `lifecycleRules` as JSON, from a refresh that finds other rules until the next update. */
+  __declaredRules?: string;
   schemaVersion: number;
 }
 

@@ -32,6 +32,7 @@ import { Warnings } from "./warnings";
 import { controlledClaim } from "../../run/resource-id";
 import { isNew, type DiffStep } from "../../run/steps";
 import type { AccessRecord } from "../../run/access-records";
+import { guardFilters, rulesOfParameters } from "../../lifecycle/lost-filters";
 
 export function check(
   ctx: RunContext,
@@ -159,6 +160,11 @@ export async function diff(
   if (changed.length === 0) {
     const isDeclared = reason === "program";
     if (isDeclared) {
+      // With an unknown value in its spec, the claim may still be replaced.
+      if (!containsUnknown(news.spec)) {
+        const rulesOf = ({ spec }: ControlledInputs) => rulesOfParameters(spec["additionalConfig"]);
+        guardFilters(ctx.log, olds.bucketName ?? pathOf(olds), rulesOf(olds), rulesOf(news));
+      }
       ctx.objectUsage.use(olds.uid);
       if (olds.claimUid !== undefined) account.record.use(account);
       warnOfExpiry(ctx, olds);

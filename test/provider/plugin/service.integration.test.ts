@@ -70,6 +70,17 @@ describe("the plugin's provider protocol", () => {
     return plugin.checkAndCreate(readers, { bucket: outputs["reference"], ...inputs });
   };
 
+  it("rejects an expiry that loses its declared filter, unless ignoreChanges takes it from a refresh", async () => {
+    const rule = { id: "tmp", expirationDays: 1 };
+    const settings = { lifecycleRules: [rule] };
+    const bucket = await makeBucket();
+    const __declaredRules = secret(JSON.stringify([{ ...rule, prefix: "tmp/" }]));
+    const refreshed = { ...bucket, outputs: { ...bucket.outputs, settings, __declaredRules } };
+    const news = { ...bucket.inputs, settings };
+    await assert.rejects(plugin.diff(photos, refreshed, news), /DataProtected/);
+    assert.deepEqual((await plugin.diff(photos, refreshed, news, ["settings.lifecycleRules"])).replaces, []);
+  });
+
   it("warns in a preview that customTimeouts has no effect", async () => {
     const { inputs } = await plugin.check(store, { endpoint: driver.endpoint });
     await plugin.previewCreate(store, inputs);

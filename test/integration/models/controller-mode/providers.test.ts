@@ -891,6 +891,21 @@ describe("controller mode with a stand-in controller", function () {
     });
   }
 
+  it("rejects a bucketLifecycle rule that loses its filter, until it has a new ID", async () => {
+    const expiring = (ID: string, Filter: object) => {
+      const Rules = [{ ID, Status: "Enabled", Filter, Expiration: { Days: 1 } }];
+      return obc(
+        { protectData: false },
+        { additionalConfig: { bucketLifecycle: JSON.stringify({ Rules }) } },
+      );
+    };
+    // The stand-in operator, like Rook by default, does not allow the key.
+    const state = { ...(await create(obcs, obc())), ...expiring("tmp", { Prefix: "tmp/" }) };
+    const plan = async (news: Properties) => obcs.diff(state, (await obcs.check(state, news)).inputs);
+    await assert.rejects(plan(expiring("tmp", {})), errorWith("DataProtected", "Rules[0]", "new id"));
+    assert.deepEqual((await plan(expiring("all", {}))).replaces, []);
+  });
+
   it("ignores the operator's additions and updates additionalConfig in place [OBC-111]", async () => {
     const first = obc({ labels: { team: "web" } }, { additionalConfig: { maxSize: "1G" } });
     const { outputs: state } = await obcs.read(await create(obcs, first));

@@ -60,6 +60,24 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
       assert.deepEqual(await harness.objects(name), before);
     });
 
+    it("are rejected before the claim is written if an expiry loses its filter", async () => {
+      const expiring = (Filter: object): ClaimOptions => {
+        const Rules = [{ ID: "tmp", Status: "Enabled", Filter, Expiration: { Days: 1 } }];
+        const additionalConfig = { bucketLifecycle: JSON.stringify({ Rules }) };
+        return {
+          inputs: { additionalConfig, allowedAdditionalConfig: ["bucketLifecycle"], configChange: "resend" },
+          bucket: { parametersChange: "resend" },
+        };
+      };
+      const stack = harness.stack(name, expiring({ Prefix: "tmp/" }));
+      assertSucceeded(await stack.up());
+      const before = await harness.objects(name);
+      harness.workflow.driver.forget();
+      assertCode((await harness.edited(stack, name, expiring({})).up()).message, "DataProtected", "Rules[0]");
+      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      assert.deepEqual(await harness.objects(name), before);
+    });
+
     it("are rejected without configChange, even after the driver rejected a resend [OBC-076]", async () => {
       const stack = harness.stack(name, resent("10"));
       assertSucceeded(await stack.up());

@@ -166,8 +166,14 @@ export class PluginProcess {
     return { id: reply.getId(), outputs: fromStruct(reply.getProperties()) };
   }
 
-  async diff(urn: string, olds: PluginResource, news: Properties): Promise<PluginDiff> {
+  async diff(
+    urn: string,
+    olds: PluginResource,
+    news: Properties,
+    ignoreChanges: string[] = [],
+  ): Promise<PluginDiff> {
     const request = new messages.DiffRequest()
+      .setIgnorechangesList(ignoreChanges)
       .setUrn(urn)
       .setId(olds.id)
       .setOldInputs(toStruct(olds.inputs))
