@@ -38,7 +38,15 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
       deletionPolicy: bucket.policy,
       protectData: bucket.protectData,
       parameters: merged(declared.map(({ parameters }) => parameters)),
-      settings: merged(declared.map(({ settings }) => settings)),
+      settings: merged(
+        declared.map(({ settings }) => {
+          const lifecycleRules = settings?.lifecycleRules?.map((rule) => ({
+            ...rule,
+            id: rule.id + (bucket.ruleSuffix ?? ""),
+          }));
+          return lifecycleRules ? { ...settings, lifecycleRules } : settings;
+        }),
+      ),
     };
   }
 

@@ -9,6 +9,7 @@ import {
   type BucketSpec,
   hasClaims,
   limits,
+  losesFilter,
   namespaceOf,
   type Mode,
   type Slot,
@@ -17,7 +18,7 @@ import {
   type Program,
 } from "./program";
 import { allNamesWithGap, announcedGaps } from "./gaps";
-import { changesIdentity, isForced, successorOf } from "./replacements";
+import { changesIdentity, isForced, mayBeReplaced, successorOf } from "./replacements";
 import {
   addressOf,
   changedOwner,
@@ -88,6 +89,26 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       const mayBePublic =
         (before !== undefined && isPublic(before)) || declared.some(({ exposes }) => exposes);
       if (isPublic(bucket) && !mayBePublic) yield `${address} is now public`;
+    }
+  },
+
+  *"no expiry loses its filter and keeps its id"(run) {
+    const { program, inForce, state } = run.stack;
+    for (const later of program.buckets) {
+      const isLost =
+        inForce.length > 0 &&
+        inForce.every(({ buckets }) => buckets.some((each) => losesFilter(each, later)));
+      const address = addressOf(program, later, state);
+      if (!isLost || address === undefined || mayBeReplaced(run, later)) continue;
+      const [before, after] = [run.before, run.after].map(({ buckets }) => buckets.get(address));
+      if (
+        before &&
+        after &&
+        expiringObjects(after).some(
+          (object) => !object.startsWith("tmp/") && !expiringObjects(before).includes(object),
+        )
+      )
+        yield `${address} now expires every object`;
     }
   },
 
@@ -376,18 +397,26 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
       .flatMap(({ hasClass, alsoReads, ...terms }) => {
         const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
         const possible = (hasClass || bucket.isClaim) && isWarned ? [...key.grantedAs, terms] : [terms];
-        const other = bucketIn(program, alsoReads);
         const states = isFullUpdate(run)
           ? [run.stateAfter]
           : [run.stack.state, run.stateAfter].flatMap(viewsOf);
+        const sources = isFullUpdate(run) ? [program] : [program, withStoredNames(program)];
         return states.flatMap((state) =>
-          possible.map((each) => ({
-            [addressOf(program, bucket, state) ?? ""]: rightsOf(each),
-            ...(other && { [addressOf(program, other, state) ?? ""]: rightsOf({ ...each, mode: "ro" }) }),
-          })),
+          sources.flatMap((source) => {
+            const other = bucketIn(source, alsoReads);
+            return possible.map((each) => ({
+              [addressOf(source, bucket, state) ?? ""]: rightsOf(each),
+              ...(other && { [addressOf(source, other, state) ?? ""]: rightsOf({ ...each, mode: "ro" }) }),
+            }));
+          }),
         );
       }),
   );
+}
+
+/** A resource that `--target` skips passes on the bucket that its state has, whatever name the program gives it. */
+function withStoredNames(program: Program): Program {
+  return { ...program, buckets: program.buckets.map((each) => ({ ...each, bucket: undefined })) };
 }
 
 /**

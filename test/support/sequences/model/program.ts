@@ -89,6 +89,8 @@ export interface BucketSpec extends Named {
   policy: "Retain" | "Delete";
   protectData: boolean;
   settings: SettingName[];
+  /** Ends the id of each lifecycle rule, after an error has advised a new one. */
+  ruleSuffix?: string;
   parameter?: ParameterName | undefined;
   replaceWith?: Slot | undefined;
   /** The `replacementTrigger` that a transformation gives the bucket of a claim. */
@@ -205,6 +207,16 @@ export function withReverseAliases(program: Program, later: readonly Program[]):
 
 export function declaredSettings({ settings, parameter }: BucketSpec): Setting[] {
   return [...settings.map(settingNamed), ...(parameter === undefined ? [] : [parameters[parameter]])];
+}
+
+/** True if a resource's expiry keeps its id, and no longer has its prefix. */
+export function losesFilter(earlier: BucketSpec, later: BucketSpec): boolean {
+  return (
+    continues(later, earlier) &&
+    earlier.ruleSuffix === later.ruleSuffix &&
+    earlier.settings.includes("expire-tmp") &&
+    later.settings.includes("expire-all")
+  );
 }
 
 /** The slots that a resource or its accesses refer to. */

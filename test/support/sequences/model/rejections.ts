@@ -10,6 +10,7 @@ import {
   driverOf,
   hasRoles,
   logicalName,
+  losesFilter,
   owns,
   type BucketSpec,
   type Program,
@@ -334,6 +335,12 @@ const reasons: Readonly<Record<string, Reason>> = {
           address &&
           hasOtherOwner(run, address, ["seed", "stackId"]),
       ),
+  },
+
+  "an expiry loses its filter": {
+    error: /\[DataProtected\] .*has lost its filter/,
+    applies: (run) =>
+      earlier(run).some(({ bucket }) => wanted(run).some((later) => losesFilter(bucket, later.bucket))),
   },
 
   "a Deny statement of an existing bucket would be lost": {

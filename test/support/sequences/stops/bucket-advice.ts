@@ -198,6 +198,27 @@ export const bucketAdvice: readonly Advice[] = [
       }),
   },
   {
+    says: /If the change is deliberate or a revert, give the rule a new id/,
+    follow: (user) =>
+      changeSubject(user, (bucket, program) => {
+        if (bucket.settings.includes("expire-all")) bucket.ruleSuffix = newName(program);
+      }),
+  },
+  {
+    says: /existingBucketId "([^"]+)".* If the program has not changed (\w+), (do only step 2|only set deletionPolicy to "Retain")/,
+    follow: (user, id, field, step) =>
+      changeSubject(user, (bucket) => {
+        const valueOf = ({ settings }: BucketSpec) =>
+          settings.filter((name) => isOfField(name, field)).join();
+        const isUnchanged = user.session.model.inForce.every(({ buckets }) =>
+          buckets.some((each) => continues(bucket, each) && valueOf(each) === valueOf(bucket)),
+        );
+        if (!isUnchanged || valueOf(bucket) === "") return;
+        if (step.includes("Retain")) bucket.policy = "Retain";
+        else adopt(bucket, id);
+      }),
+  },
+  {
     says: /existingBucketId "([^"]+)".* \(1\) (?:Undo only the change to|Set) (\w+)(.*)\. \(2\) (?:Add|Replace \w+ with) existingBucketId\. \(3\) Change/,
     async follow(user, id, field, more) {
       const { session } = user;
