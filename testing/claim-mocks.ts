@@ -14,6 +14,7 @@ export const lookup: ResourceMock = ({ given, uid }) => {
   const name = stringAt(given, "name") ?? "";
   return {
     id: given["idField"] === undefined ? name : `${uid}/${name}`,
+    ...(given["driverName"] === "" && { servedBy: "cosi.example.test" }),
     deletionPolicy: "Retain",
     authenticationType: "Key",
     parameters: null,

@@ -6,6 +6,7 @@ import type { DeepInput } from "../../provider/pulumi/resource";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { Lookup } from "../../provider/resources/kubernetes/lookup";
 import type { LiveClass } from "../../provider/run/current-classes";
+import { pick } from "../../provider/util/select";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { direct } from "../kubernetes/public-outputs";
 import {
@@ -82,11 +83,7 @@ export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucke
   const { api, bucketClass, existing, existingName, triggers } = args;
   if (existing) return existing;
   const argument = existingName === undefined ? api.fields.className : api.fields.existing;
-  const driver = validateNow(scope, () => {
-    const found = bucketClass?.driver ?? args.driver;
-    if (!found) throw new ProblemError(`driver is missing. It is required with ${argument} in direct mode.`);
-    return found;
-  });
+  const driver = requireDriver(scope, bucketClass?.driver ?? args.driver, argument);
   if (bucketClass) return { resource: bucketClass, driver, bucketClass };
 
   const name = objectNameInput(scope, argument, direct(existingName) ?? args.className);
@@ -111,6 +108,36 @@ export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucke
     object: { name, uid: lookup.id.apply((id) => id.slice(0, id.indexOf("/"))) },
     existing: args.adopt(bucketId, { driver, parameters: lookup.parameters.apply((known) => known ?? {}) }),
   };
+}
+
+/** @param argument The name of a class or bucket that needs the driver. */
+export function requireDriver(scope: ObjectScope, driver: Driver | undefined, argument: string): Driver {
+  return validateNow(scope, () => {
+    if (!driver) throw new ProblemError(`driver is missing. It is required with ${argument} in direct mode.`);
+    return driver;
+  });
+}
+
+/** The class of a static bucket, and the resource that the bucket's object depends on. */
+export type StaticClass = ClassValues & { readonly resource: pulumi.Resource };
+
+/** Uses the program's class for a static bucket, or looks one up in the cluster. Controller mode has no `driver`. */
+export function resolveStaticClass(
+  scope: ObjectScope,
+  {
+    api,
+    classKind: kind,
+    driver,
+    bucketClass,
+    className,
+  }: Pick<SourceArgs<unknown>, "api" | "classKind" | "driver" | "bucketClass" | "className">,
+): StaticClass {
+  if (bucketClass)
+    return { ...pick(bucketClass, ["className", "driverName", "parameters"]), resource: bucketClass };
+  const name = objectNameInput(scope, api.fields.className, className);
+  const driverName = driver ? resolveDriverName(scope, { driver }, `cosi.${api.kinds.bucket.kind}`) : "";
+  const lookup = lookUp(scope, { kind, name, driverName, triggers: {} });
+  return { ...classValues(lookup, name), ...(!driver && { driverName: lookup.servedBy }), resource: lookup };
 }
 
 /** Uses the program's access class, or looks one up in the cluster. */
@@ -142,7 +169,7 @@ export function resolveAccessClass(
 interface LookupTarget {
   readonly kind: KubernetesKind;
   readonly name: pulumi.Output<string>;
-  readonly driverName: pulumi.Output<string>;
+  readonly driverName: pulumi.Input<string>;
   readonly triggers: pulumi.Inputs;
 }
 

@@ -14,14 +14,15 @@ import {
 } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { BucketObjectReference } from "./bucket-object";
-import { deletionPolicy, type ClassValues } from "./class-object";
+import { deletionPolicy } from "./class-object";
+import type { StaticClass } from "./source";
 
 export interface StaticParts {
   readonly api: ClaimedApi;
   readonly args: {
     readonly parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   };
-  readonly bucketClass: pulumi.Resource & ClassValues;
+  readonly bucketClass: StaticClass;
   /** The spec without driver name and parameters. */
   readonly spec: Record<string, pulumi.Input<unknown>>;
   readonly warnings: pulumi.Output<string[]>;
@@ -59,7 +60,7 @@ export function writeStatic(
   const write = isDirect ? customResource : guardedResource;
   const object = write({ ...scope, ignored: [...scope.ignored, ...rewritten] }, guard, {
     fields: { spec: { driverName: guard.remembered["driverName"], ...spec, parameters: written } },
-    dependsOn: [bucketClass],
+    dependsOn: [bucketClass.resource],
   });
   const reference = { name: guard.name, uid: uidOf(object) };
   const objects = asInput<BucketObjects>({ ...modelInputs(scope), claim: null, bucket: reference });

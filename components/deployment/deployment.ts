@@ -2,15 +2,16 @@ import type * as pulumi from "@pulumi/pulumi";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { select } from "../../provider/util/select";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
-import type { StaticSource } from "../claimed/source";
+import { rejectWithSource, requireDriver, resolveStaticClass, type StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { direct, publishThroughUrn } from "../kubernetes/public-outputs";
-import { requireArgs, requiredInput } from "../kubernetes/validation";
+import { requireExactlyOne, requiredInput, validateNow } from "../kubernetes/validation";
 import type { DeploymentClass } from "./deployment-class";
 import { createScope } from "./installation";
 
@@ -22,8 +23,24 @@ export interface DeploymentRequestReference {
 
 /** Arguments of a static {@link Deployment}. */
 export interface DeploymentArgs extends MetadataArgs, ClusterArgs {
-  /** Provides the driver, and the parameters that grants may need. */
-  deploymentClass: DeploymentClass;
+  /**
+   * Provides the driver, and the parameters that grants may need.
+   *
+   * @default none
+   */
+  deploymentClass?: DeploymentClass;
+  /**
+   * Name of a DeploymentClass in the cluster, instead of `deploymentClass`.
+   *
+   * @default none
+   */
+  deploymentClassName?: pulumi.Input<string>;
+  /**
+   * The driver to call. Required with `deploymentClassName`.
+   *
+   * @default none
+   */
+  driver?: Driver;
   /** ID of the deployment in the backend. */
   existingDeploymentId: pulumi.Input<string>;
   /**
@@ -71,8 +88,10 @@ export class Deployment extends ComponentResource {
   constructor(name: string, args: DeploymentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Deployment.__pulumiType, name, opts);
     const scope = createScope({ component: this, name, args, opts, ignorable: ["parameters"] });
-    const { deploymentClass } = args;
-    requireArgs(scope, args, "deploymentClass");
+    validateNow(scope, () => {
+      rejectWithSource(args, requireExactlyOne(args, "deploymentClass", "deploymentClassName"), []);
+    });
+    const driver = requireDriver(scope, args.deploymentClass?.driver ?? args.driver, "deploymentClassName");
     const existingDeploymentId = requiredInput(
       scope,
       "existingDeploymentId",
@@ -80,6 +99,13 @@ export class Deployment extends ComponentResource {
     );
     const policy = requireRetain(scope, args.deletionPolicy, "existingDeploymentId");
 
+    const deploymentClass = resolveStaticClass(scope, {
+      api: scope.api,
+      classKind: scope.kinds.deploymentClass,
+      driver,
+      bucketClass: args.deploymentClass,
+      className: args.deploymentClassName,
+    });
     const { object, reference, bucketArgs } = writeStatic(scope, {
       api: scope.api,
       args,
@@ -94,7 +120,7 @@ export class Deployment extends ComponentResource {
     });
     const publish = publishThroughUrn(this);
     this.deploymentName = publish(reference.name);
-    const { driver, driverName, className } = deploymentClass;
+    const { driverName, className } = deploymentClass;
     const existing = new DriverDeployment(
       name,
       { ...bucketArgs, driver, existingDeploymentId, deploymentClassName: className },

@@ -3,20 +3,22 @@ import type { BucketSettings } from "../../provider/contracts/extension/settings
 import { select } from "../../provider/util/select";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
+import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
+import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
-import type { StaticSource } from "../claimed/source";
+import { rejectWithSource, requireDriver, resolveStaticClass, type StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
 import { ComponentResource } from "../kubernetes/component-resource";
-import { rejectInMode } from "../kubernetes/controller-mode";
+import { rejectInMode, requireSameMode, type ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { direct, publishThroughUrn } from "../kubernetes/public-outputs";
 import {
-  requireArgs,
+  requireExactlyOne,
   requiredInput,
   validateInput,
   validateNow,
@@ -33,9 +35,25 @@ export interface BucketClaimReference {
 }
 
 /** Arguments of a static {@link Bucket}. */
-export interface BucketArgs extends MetadataArgs, ClusterArgs {
-  /** Provides the driver, and the parameters that grants may need. */
-  bucketClass: BucketClass;
+export interface BucketArgs extends MetadataArgs, ClusterArgs, ModeArgs {
+  /**
+   * Provides the driver, and the parameters that grants may need.
+   *
+   * @default none
+   */
+  bucketClass?: BucketClass;
+  /**
+   * Name of a BucketClass in the cluster, instead of `bucketClass`.
+   *
+   * @default none
+   */
+  bucketClassName?: pulumi.Input<string>;
+  /**
+   * The driver to call. Required with `bucketClassName` in direct mode.
+   *
+   * @default none
+   */
+  driver?: Driver;
   /** ID of the bucket in the backend. */
   existingBucketId: pulumi.Input<string>;
   /** Protocols that the bucket must support: `S3`, `Azure` or `GCP`. */
@@ -106,18 +124,29 @@ export class Bucket extends ComponentResource {
       args,
       opts,
       ignorable: ["parameters", "protectData", "settings"],
-      inheritedMode: () => args.bucketClass.mode,
+      inheritedMode: () => args.bucketClass?.mode,
     });
-    const { bucketClass } = args;
-    requireArgs(scope, args, "bucketClass");
+    this.mode = scope.installation.mode;
     validateNow(scope, () => {
-      if (bucketClass.mode === "controller") rejectInMode("controller", args, ["protectData", "settings"]);
+      rejectWithSource(args, requireExactlyOne(args, "bucketClass", "bucketClassName"), []);
+      requireSameMode(this.mode, "bucketClass", args.bucketClass);
+      if (this.mode === "controller") rejectInMode("controller", args, ["driver", "protectData", "settings"]);
     });
+    const driver =
+      this.mode === "direct"
+        ? requireDriver(scope, args.bucketClass?.driver ?? args.driver, "bucketClassName")
+        : undefined;
     const existingBucketId = requiredInput(scope, "existingBucketId", direct(args.existingBucketId));
-    this.mode = bucketClass.mode;
     const policy = requireRetain(scope, args.deletionPolicy, "existingBucketId");
     const checked = validateInput<string[], Normalised<string[]>>(scope, args.protocols, claimProtocols);
 
+    const bucketClass = resolveStaticClass(scope, {
+      api,
+      classKind: bucketClassKind,
+      driver,
+      bucketClass: args.bucketClass,
+      className: args.bucketClassName,
+    });
     const { object, reference, bucketArgs } = writeStatic(scope, {
       api,
       args,
@@ -133,7 +162,7 @@ export class Bucket extends ComponentResource {
     });
     const publish = publishThroughUrn(this);
     this.bucketName = publish(reference.name);
-    const { driver, driverName } = bucketClass;
+    const { driverName } = bucketClass;
     const existing =
       driver &&
       new DriverBucket(

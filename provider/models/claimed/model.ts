@@ -11,6 +11,7 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
   const { nameInput } = api;
   const claim = kinds.claim.kind;
   const binding = `pass it to the ${claim} as existing${kind}, without the class`;
+  const classMove = `Move the ${terms.claim}'s class or class name, and any driver, to the static ${kind}${kind === "Bucket" ? ", and repeat its protocols there" : ""}`;
   // Until the claim is replaced, its own Bucket object has the chosen name, also after a rejected create. A static
   // Bucket therefore needs another name, which BucketInfo would hand to the workloads.
   const nameTaken =
@@ -29,9 +30,9 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
     advice: {
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,
-      nameTaken,
+      nameTaken: `${nameTaken}. ${classMove}`,
       adoption: (id) =>
-        `declare a static ${kind} with name: ${JSON.stringify(id)} and existing${kind}Id: ${JSON.stringify(id)}, and ${binding}`,
+        `declare a static ${kind} with name: ${JSON.stringify(id)} and existing${kind}Id: ${JSON.stringify(id)}, and ${binding}. ${classMove}`,
     },
     crds,
     finalizers: Object.values(api.finalizers),

@@ -17,7 +17,7 @@ export interface LookupInputs {
   kubernetes: KubernetesTarget | null;
   kind: KubernetesKind;
   name: string;
-  /** The driver that the object must name. */
+  /** The driver that the object must name. Empty if any driver may serve it. */
   driverName: string;
   /** For a static bucket: the status field that holds its ID. */
   idField?: string | undefined;
@@ -27,6 +27,8 @@ export interface LookupInputs {
 
 interface LookupOutputs extends LookupInputs {
   schemaVersion: number;
+  /** The driver that the object names. Present only if `driverName` is empty. */
+  servedBy?: string;
   deletionPolicy: string;
   authenticationType: string | null;
   parameters: Record<string, string> | null;
@@ -43,12 +45,18 @@ export class Lookup extends DynamicResource {
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/kubernetes:Lookup";
 
   declare readonly driverName: pulumi.Output<string>;
+  declare readonly servedBy: pulumi.Output<string>;
   declare readonly deletionPolicy: pulumi.Output<string>;
   declare readonly authenticationType: pulumi.Output<string | null>;
   declare readonly parameters: pulumi.Output<Record<string, string> | null>;
 
   constructor(name: string, args: ArgsOf<LookupInputs>, opts: pulumi.CustomResourceOptions) {
-    const outputs = { deletionPolicy: undefined, authenticationType: undefined, parameters: undefined };
+    const outputs = {
+      deletionPolicy: undefined,
+      authenticationType: undefined,
+      parameters: undefined,
+      ...(args.driverName === "" && { servedBy: undefined }),
+    };
     super("cosi/kubernetes", "Lookup", "resources/kubernetes/lookup", name, { ...outputs, ...args }, opts);
   }
 }
@@ -121,7 +129,7 @@ function parse(
   }
   const fields = idField === undefined ? object : fieldAt(object, "spec");
   const actual = stringAt(fields, "driverName") ?? "";
-  if (!sameDriverName(actual, driverName)) {
+  if (driverName !== "" && !sameDriverName(actual, driverName)) {
     return new CosiError(
       "ClassDriverMismatch",
       `${what} uses driver "${actual}", not "${driverName}". Correct its name or the driver.`,
@@ -141,6 +149,7 @@ function parse(
       ...inputs,
       kubernetes: targetOutput(inputs.kubernetes),
       schemaVersion: stateFormat,
+      ...(driverName === "" && { servedBy: actual }),
       deletionPolicy: stringAt(fields, "deletionPolicy") ?? "Retain",
       authenticationType: stringAt(fields, "authenticationType"),
       parameters: Object.keys(parameters).length === 0 ? null : parameters,

@@ -328,7 +328,7 @@ describe("the components of platform.plural.sh/v1alpha1", () => {
       );
       await assert.rejects(
         ledger({ deploymentClass: nothing }),
-        errorWith("InvalidArgument", /Deployment ledger: deploymentClass is required/),
+        errorWith("InvalidArgument", /Deployment ledger: deploymentClass is missing/),
       );
     });
   });
