@@ -2,12 +2,13 @@
 // retained one. Users would think that the data is lost, so this file finds the retained bucket and names it in a
 // warning.
 import { extensionClient } from "../../contracts/extension/client";
-import { hashLength } from "../../contracts/fields/naming";
+import { computedName, hashLength } from "../../contracts/fields/naming";
 import { formatOrigin, isSameStack, parseOrigin, type Origin } from "../../contracts/origin";
 import { propertyName } from "../../contracts/registry";
 import type { RunContext } from "../../run/context";
 import { RetainedSearch } from "../../run/retained-search";
 import { withCode } from "../../util/errors";
+import { belowStack, childUrn, dynamicPrefix, splitUrn } from "../../util/type-token";
 import { isRecord } from "../../util/values";
 import { connect } from "../driver/driver-reference";
 import { hasUniqueName } from "./naming";
@@ -20,7 +21,7 @@ const limitSeconds = 10;
 
 /**
  * Warns if a Driver that is new in this update has created a bucket with a generated name, and the store has a retained
- * bucket that the same project, stack and resource name created. Call it after the create. It never fails.
+ * bucket that the same project, stack and resource name, or an alias of that name, created. Call it after the create. It never fails.
  *
  * @param created The outputs of the create. Only a driver that reports its store keeps ownership records.
  */
@@ -38,7 +39,7 @@ export async function warnOfRetainedData(
   // the same way, so that the two can be compared.
   const origin = parseOrigin(formatOrigin({ namespace: bucket.objects?.claim?.namespace, ...declared }));
   // A failed search is ignored: it needs a permission that a create does not, and an older driver lacks its calls.
-  const retained = await retainedBy(ctx, bucket, origin).catch(() => []);
+  const retained = await retainedBy(ctx, bucket, origin, aliasNames(ctx, bucket)).catch(() => []);
   if (retained.length === 0) return;
   ctx.log.warn(
     dataNoun(bucket.driver),
@@ -52,17 +53,39 @@ interface Retained {
   readonly origin: Origin;
 }
 
-async function retainedBy(ctx: RunContext, bucket: CheckedInputs, own: Origin): Promise<Retained[]> {
+/** The names in the aliases of the resource that the program declares: the bucket's component, or the bucket itself. */
+function aliasNames({ state }: RunContext, { parent = "", logicalName }: CheckedInputs): string[] {
+  const own = ["Bucket", "Deployment"].map((type) =>
+    childUrn(parent, `${dynamicPrefix}cosi:${type}`, logicalName),
+  );
+  const aliases = [belowStack(parent), ...own].flatMap((urn) => state.declared.get(urn)?.aliases ?? []);
+  return aliases.map((urn) => splitUrn(urn)[1]);
+}
+
+async function retainedBy(
+  ctx: RunContext,
+  bucket: CheckedInputs,
+  own: Origin,
+  aliases: readonly string[],
+): Promise<Retained[]> {
   const { name, driver, objects } = bucket;
   const connection = connect(ctx, driver);
   const search =
     ctx.retainedSearches.get(connection) ??
     new RetainedSearch(extensionClient(connection, { ...targetOf(ctx, bucket, name), limitSeconds }));
   ctx.retainedSearches.set(connection, search);
-  const prefix = name.slice(0, objects?.claim ? name.indexOf(objects.claim.uid) : -hashLength);
-  return (await search.namedLike(name, prefix))
+  // A claim's bucket has the claim's UID in its name, and any other one the resource's name.
+  const found = await Promise.all(
+    objects?.claim
+      ? [search.namedLike(name, name.slice(0, name.indexOf(objects.claim.uid)))]
+      : [name, ...aliases.map((alias) => computedName("", alias, null))].map((like) =>
+          search.namedLike(like, like.slice(0, -hashLength)),
+        ),
+  );
+  const names = [own.name, ...aliases.map((alias) => parseOrigin(formatOrigin({ name: alias })).name)];
+  return [...new Set(found.flat())]
     .map(({ bucketId, origin }) => ({ id: bucketId, origin: parseOrigin(origin) }))
-    .filter(({ origin }) => isSameStack(origin, own) && origin.name === own.name)
+    .filter(({ origin }) => isSameStack(origin, own) && names.includes(origin.name))
     .sort((one, other) => one.id.localeCompare(other.id));
 }
 

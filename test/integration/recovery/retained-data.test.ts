@@ -56,6 +56,19 @@ describe("the way back to retained data after destroy", function () {
       await app.assertApplication("has its data");
     });
 
+    it(`finds the data of an ${kind.type} and of a core resource under the names in their aliases`, async () => {
+      const stack = await scriptStack("staging", kind);
+      const program = (app: string, core: string) => `
+        new cosi.${kind.type}("${app}", { namespace, driver }, { aliases: [{ name: "Shop 1" }] });
+        new cosi.${kind === bucket ? "Bucket" : "Deployment"}("${core}", { driver }, { aliases: [{ name: "logs" }] });`;
+      await stack.up(program("Shop 1", "logs"));
+      const ids = await server.ids();
+      await stack.up(program("storefront", "events"));
+      await stack.destroy();
+      const output = await stack.up(program("storefront", "events"));
+      assert.deepEqual(output.match(/(?<=\[RetainedData\].* retained the \w+ )[^.]+/g)?.sort(), ids.sort());
+    });
+
     it(`says that this stack retained the explicit name of an ${kind.type}`, async () => {
       const [app, other] = [await appStack("staging"), await appStack("production")];
       const named = { [kind.nameInput]: "orders" };
@@ -153,12 +166,12 @@ describe("the way back to retained data after destroy", function () {
     });
 
     describe("for a BucketClaim", () => {
-      const program = (claim: string, { staticBucket = "", access = "" } = {}) => `
+      const program = (claim: string, { staticBucket = "", access = "", ofClass = "bucketClass" } = {}) => `
         const { Bucket, BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
         const protocols = ["S3"];
         const bucketClass = new BucketClass("gold", { driver });
         const bucketAccessClass = new BucketAccessClass("keys", { driver, authenticationType: "Key" });
-        ${staticBucket && `const existingBucket = new Bucket("old", { bucketClass, protocols, ${staticBucket} });`}
+        ${staticBucket && `const existingBucket = new Bucket("old", { ${ofClass}, protocols, ${staticBucket} });`}
         const bucketClaim = new BucketClaim("shop", { namespace, protocols, ${claim} });
         new BucketAccess("shop", {
           namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "shop", extraKeys: ["aws-environment"], ${access}
@@ -206,6 +219,18 @@ describe("the way back to retained data after destroy", function () {
         assert.ok(await bucket.hasData(await bucketInfo()));
       });
 
+      it("works with another stack's class", async () => {
+        await (await scriptStack("platform")).up('new cosi.objectstorage.BucketClass("shared", { driver });');
+        const ofClass = 'driver, bucketClassName: "shared"';
+        const stack = await destroyedWithData(program(ofClass));
+        const staticBucket = advised(
+          await stack.up(program(ofClass)),
+          /static Bucket with (.+), and pass it .* class name, and any driver, to the static Bucket, and repeat its protocols/,
+        ).replace(" and ", ", ");
+        await stack.up(program("existingBucket", { staticBucket, ofClass }));
+        assert.ok(await bucket.hasData(await bucketInfo()));
+      });
+
       it("works with a generated name", async () => {
         const stack = await destroyedWithData(program("bucketClass"));
         const staticBucket = advised(
@@ -220,6 +245,27 @@ describe("the way back to retained data after destroy", function () {
 
   describe("on PostgreSQL", () => {
     ofApp(database);
+
+    it("works for a renamed DeploymentRequest with another stack's class", async () => {
+      await (
+        await scriptStack("platform", database)
+      ).up('new cosi.deployment.DeploymentClass("shared", { driver });');
+      const ofClass = 'driver, deploymentClassName: "shared"';
+      const program = (name: string, request: string) =>
+        `new cosi.deployment.DeploymentRequest("${name}", { namespace, ${request} }, { aliases: [{ name: "a" }] });`;
+      const stack = await scriptStack("staging", database);
+      await stack.up(program("a", ofClass));
+      const ids = await stack.ids();
+      await stack.destroy();
+      const inputs = advised(
+        await stack.up(program("b", ofClass)),
+        /static Deployment with (.+), and pass it .* class name, and any driver, to the static Deployment/,
+      ).replace(" and ", ", ");
+      await stack.up(
+        program("b", `existingDeployment: new cosi.deployment.Deployment("old", { ${ofClass}, ${inputs} })`),
+      );
+      assert.deepEqual(await stack.ids(), ids);
+    });
 
     it("works for a DeploymentRequest", async () => {
       const program = (request: string) => `
