@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
-import { requireExactlyOne, validateNow } from "../kubernetes/validation";
+import { ProblemError, requireExactlyOne, validateNow } from "../kubernetes/validation";
 import { AppWorkload } from "./app-workload";
 import type { AppBucketArgs } from "./args";
 import { bucketClassStorage, storageClassStorage } from "./class-storage";
@@ -40,6 +40,7 @@ export class AppBucket extends AppWorkload {
     requireArguments(named, "AppBucket", args);
     const given = withoutNulls(args);
     const source = validateNow(named, () => {
+      rejectDriverWithClass(given);
       const chosen = requireExactlyOne(given, "driver", "bucketClassName", "storageClassName");
       requireSupported(chosen, given);
       return chosen;
@@ -54,4 +55,17 @@ export class AppBucket extends AppWorkload {
     Object.assign(this, declareSecret(this.storage.grant(scope, given), this.storage.bucketName));
     this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
   }
+}
+
+/** A claim takes both, but here a class name selects a controller. Removing `driver` would wait for one in vain. */
+function rejectDriverWithClass({ driver, bucketClassName, storageClassName }: AppBucketArgs): void {
+  if (driver === undefined || (bucketClassName ?? storageClassName) === undefined) return;
+  const [input, controller, claim] =
+    bucketClassName === undefined
+      ? ["storageClassName", "a bucket operator, such as Rook,", "objectbucket.ObjectBucketClaim"]
+      : ["bucketClassName", "COSI's controller", "objectstorage.BucketClaim and BucketAccess"];
+  throw new ProblemError(
+    `driver and ${input} are both set. An AppBucket's class names need ${controller} in the cluster. With one, remove driver. ` +
+      `Without one, remove the class names, or use cosi.${claim} with driver and the class names.`,
+  );
 }

@@ -1,6 +1,7 @@
+import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
 import { isAppBucketUrn } from "../util/type-token";
-import { readRecord } from "../util/values";
+import { readRecord, readString } from "../util/values";
 
 /** The input of an `AppBucket` that selects where its storage comes from. */
 export type AppSource = "driver" | "bucketClassName" | "storageClassName";
@@ -9,18 +10,26 @@ export type AppSource = "driver" | "bucketClassName" | "storageClassName";
  * The first child of an `AppBucket` is aliased to its counterparts in the other sources, so its `check` receives
  * their inputs. Without this, Pulumi would create an empty bucket and delete the old one.
  */
-export function rejectSourceChange(olds: object, news: object): void {
-  const { resource, parent } = readRecord(news);
-  const component = resource ?? parent;
+export async function rejectSourceChange(ctx: RunContext, olds: object, news: object): Promise<void> {
+  const component = componentOf(news);
   if (!isAppBucketUrn(component)) return;
   const [before, after] = [sourceOf(olds), sourceOf(news)];
   if (before === undefined || after === undefined || before === after) return;
+  const data = (await ctx.state.read())?.dataOf(componentOf(olds));
+  const advice =
+    data === "requested"
+      ? " in place. It has never received a bucket. Remove it from the program, run `pulumi up`, and add it again."
+      : ", which would provide a new, empty bucket. Revert the change. To migrate, declare a second AppBucket, " +
+        `copy the data${data === "provided" ? "" : " if there is any"}, and then remove this one.`;
   throw new CosiError(
     "SourceChanged",
-    `AppBucket ${component.replace(/^.*?cosi:index:AppBucket::/, "")} was created with ${before} and cannot change ` +
-      `to ${after}, which would provide a new, empty bucket. Revert the change. To migrate, declare a second ` +
-      "AppBucket, copy the data, and then remove this one.",
+    `AppBucket ${component.replace(/^.*?cosi:index:AppBucket::/, "")} was created with ${before} and cannot change to ${after}${advice}`,
   );
+}
+
+function componentOf(inputs: object): string {
+  const { resource, parent } = readRecord(inputs);
+  return readString(resource ?? parent);
 }
 
 function sourceOf(inputs: object): AppSource | undefined {

@@ -103,7 +103,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         }
         checkClusterConflict(ctx, before, checked);
         await warnOfDeletedNamespace(ctx, before, checked);
-        rejectSourceChange(before, checked);
+        await rejectSourceChange(ctx, before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);

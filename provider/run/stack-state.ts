@@ -209,6 +209,27 @@ export class ExportedState {
       });
   }
 
+  /**
+   * How far a component has got with its bucket or database. Returns `undefined` if the state lacks the component.
+   *
+   * @param component The URN that one of its children has stored, which a rename does not change.
+   */
+  dataOf(component: string): "none" | "requested" | "provided" | undefined {
+    const urns = this.ownResources()
+      .filter(({ createdAs }) => createdAs === belowStack(component))
+      .map(({ current }) => current);
+    if (urns.length === 0) return undefined;
+    const data = this.#entries
+      .filter(({ parent, isPendingReplacement }) => urns.includes(parent) && !isPendingReplacement)
+      .filter(({ type }) => /\/cosi:(Bucket|Deployment)$|\/controller:\w+Claim$/.test(type))
+      .map(({ outputs }) => decodeState(outputs));
+    if (data.length === 0) return "none";
+    const isWaiting = data.every(
+      ({ ready, bucketId, deploymentId }) => ready === false || bucketId === null || deploymentId === null,
+    );
+    return isWaiting ? "requested" : "provided";
+  }
+
   /** The random seeds of the stack's Drivers. */
   driverSeeds(): string[] {
     return this.#entries.flatMap(({ outputs }) => stringAt(outputs, "seed") ?? []);
