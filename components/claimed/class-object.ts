@@ -21,6 +21,7 @@ import {
   type Normalised,
 } from "../kubernetes/validation";
 import { resolveDriverName, validDriverName, type ClassDriverArgs } from "./class-driver";
+import { warnOfInvalidParameters } from "./class-warning";
 
 const deletionPolicies = ["Retain", "Delete"] as const;
 const authenticationTypes = ["Key", "IAM"] as const;
@@ -57,6 +58,7 @@ export function writeBucketClass(
   kind: ClassKind,
 ): ClassValues & { readonly deletionPolicy: pulumi.Output<DeletionPolicy> } {
   const common = commonClassFields(scope, args, kind);
+  warnOfInvalidParameters(scope, args, "create");
   const policy = validateInput<string, DeletionPolicy>(
     scope,
     args.deletionPolicy ?? "Retain",
@@ -82,6 +84,7 @@ export function writeAccessClass(
   kind: ClassKind,
 ): AccessClassValues {
   const common = commonClassFields(scope, args, kind);
+  warnOfInvalidParameters(scope, args, "grant");
   const checked = validateInput(scope, args.authenticationType, (text: string) =>
     authenticationType(requireValue("authenticationType", text)),
   );

@@ -14,6 +14,7 @@ import { isSecretInput } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
+import { warnOfInvalidParameters } from "../claimed/class-warning";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
@@ -143,6 +144,7 @@ export class StorageClass extends ComponentResource {
       { parameters: args.parameters, policy: this.reclaimPolicy },
       ({ parameters, policy }) => parametersFor(policy, parameters),
     );
+    warnOfInvalidParameters(scope, args, "both");
 
     const guard = guardName(scope, storageClassKind, {
       warnings: this.provisioner.apply(provisionerWarnings),

@@ -27,7 +27,11 @@ interface ObjectResource<Inputs, Outputs, Known extends unknown[] = [], Step ext
   readonly references?: readonly (keyof Inputs)[];
   /** Validates the inputs and returns those to store. */
   check?(olds: Inputs, news: Inputs, failures: CheckFailures, ...known: Known): Inputs | Promise<Inputs>;
-  diff(id: string, olds: Outputs, news: Inputs): pulumi.dynamic.DiffResult;
+  diff(
+    id: string,
+    olds: Outputs,
+    news: Inputs,
+  ): pulumi.dynamic.DiffResult | Promise<pulumi.dynamic.DiffResult>;
   readonly create: (inputs: Inputs, ...known: Known) => Promise<pulumi.dynamic.CreateResult<Outputs>>;
   readonly update: (
     id: string,

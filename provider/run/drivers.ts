@@ -1,3 +1,4 @@
+import { sameDriverName } from "../contracts/driver-name";
 import { type DriverReference, sharesIds } from "../driver/reference";
 import { select } from "../util/select";
 import { containsUnknown, isUnknown } from "../util/values";
@@ -41,6 +42,13 @@ export class Drivers {
 
   of(seed: string): Readonly<DriverRecord> {
     return this.#records.get(seed) ?? {};
+  }
+
+  /** The settings of a Driver with this driver name, for a resource that stores only the name. */
+  named(driverName: string): ResolvedDriver | undefined {
+    return [...this.#records.values()].find(
+      ({ settings }) => settings && sameDriverName(settings.driverName, driverName),
+    )?.settings;
   }
 
   /** The seeds of the Drivers for which this run has learned a fact so far. */

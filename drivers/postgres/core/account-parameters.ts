@@ -1,20 +1,12 @@
+import { ACCOUNT_RULES } from "../../../provider/contracts/postgres-parameters";
 import { loginModes } from "../../../provider/contracts/postgres-server";
-import { type Parameters, type Rules, checkParameters, oneOf } from "../../common/parameters";
-import { connectionLimit } from "./deployment-parameters";
+import { type Parameters, checkParameters } from "../../common/parameters";
 
 export type AccessMode = (typeof loginModes)[number];
 
-/** The keys of a grant and of a revoke's context. */
-const RULES = {
-  mode: oneOf(...loginModes),
-  onRevoke: oneOf("reassign", "refuse"),
-  stableRole: oneOf("true", "false"),
-  connectionLimit,
-} satisfies Rules;
-
 /** @throws DriverError naming field, key and reason: `out-of-range` for a number beyond its limits, else `invalid-argument`. */
 export function checkAccountParameters(field: string, parameters: Parameters): void {
-  checkParameters(field, parameters, RULES);
+  checkParameters(field, parameters, ACCOUNT_RULES);
 }
 
 export interface AccountSettings {

@@ -8,6 +8,7 @@ import { keepTarget } from "../../kubernetes/target";
 import { BoundObject } from "../../lifecycle/bound-object";
 import { partialFailure } from "../../lifecycle/object-provider";
 import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { isUnusableCopy } from "../../lifecycle/invalid-class";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
@@ -127,6 +128,16 @@ export function bindingProvider<Own extends object>(
     return isStatic(inputs) ? null : writeBucketObject(ctx, client, kind.apiOf(inputs), name, writers, uid);
   }
 
+  /** True if the class has other parameters than a stored copy that cannot have created a bucket. */
+  async function isCorrected(
+    { resource, bucketClass: copy }: Inputs,
+    { bucketClass }: Inputs,
+  ): Promise<boolean> {
+    if (!isRecord(copy) || !isRecord(bucketClass) || sameValue(copy.parameters, bucketClass.parameters))
+      return false;
+    return isUnusableCopy(ctx, { resource, driverName: copy.driverName }, "create", copy);
+  }
+
   async function open(inputs: Inputs) {
     const api = kind.apiOf(inputs);
     const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
@@ -138,30 +149,29 @@ export function bindingProvider<Own extends object>(
   }
 
   return {
-    check(olds, news) {
+    async check(olds, news) {
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
       ctx.records.declareProtection(olds.claim, protectData);
 
-      warnIfClassChanged(ctx, kind.apiOf(news).kinds.claim.kind, olds.bucketClass, bucketClass);
+      const kept = (await isCorrected(olds, news)) ? news : olds;
+      warnIfClassChanged(ctx, kind.apiOf(news).kinds.claim.kind, kept.bucketClass, bucketClass);
       const warning = "claim" in olds ? kind.warning?.(olds, news) : undefined;
       if (warning !== undefined) ctx.log.warn(kind.apiOf(news).kinds.claim.kind, pathOf(olds.claim), warning);
       if (isRecord(bucketClass) && !isUnknown(bucketClass.name)) {
         kind.validate?.(failures, news, bucketClass.name);
       }
-      return Promise.resolve(
-        failures.result({
-          ...keepResource(olds, news),
-          kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
-          claim: keepUid(olds.claim, news.claim),
-          // OS1-011, DEP-092.
-          bucketClass: classSnapshot(olds, news),
-          bucketFields: olds.bucketFields ?? news.bucketFields ?? null,
-        }),
-      );
+      return failures.result({
+        ...keepResource(olds, news),
+        kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
+        claim: keepUid(olds.claim, news.claim),
+        // OS1-011, DEP-092.
+        bucketClass: classSnapshot(kept, news),
+        bucketFields: kept.bucketFields ?? news.bucketFields ?? null,
+      });
     },
 
-    diff(_id, olds, news) {
+    async diff(_id, olds, news) {
       recordBucket("diff", olds);
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       // The whole class is unknown if Pulumi deletes the source of one field first, such as that of its policy.
@@ -177,7 +187,7 @@ export function bindingProvider<Own extends object>(
         ctx.formerBuckets.warnOfKeptName(replaceable(olds), olds.bucketName, olds.formerBuckets);
       const isChanged =
         hasWarned || isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
-      return Promise.resolve(diffResult(olds, news, replaces, isChanged));
+      return diffResult(olds, news, replaces, isChanged || (await isCorrected(olds, news)));
     },
 
     async create(inputs) {
@@ -214,6 +224,8 @@ export function bindingProvider<Own extends object>(
       }
       await bound.protect();
       await bindStatic(ctx, client, api, outs);
+      // A patch would keep the old policy and parameters. The delete fails if the object records a create.
+      if (await isCorrected(olds, news)) await deleteBucketObject(ctx, client, api, olds);
       const bucketUid = await writeBucket(client, olds.bucketName, [news, olds], olds.bucketUid ?? null);
       return { outs: outputsOf({ ...outs, bucketUid }) };
     },

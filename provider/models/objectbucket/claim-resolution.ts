@@ -1,3 +1,4 @@
+import { classParametersProblem, invalidClassMessage } from "../../contracts/class-parameters";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { requireNameAvailable } from "../../kubernetes/foreign-object";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
@@ -65,6 +66,8 @@ export async function resolveClaim(
   const claim = describe(objectBucketClaimKind, inputs);
   if (problem !== undefined)
     throw new RejectedError("InvalidArgument", `${claim}: ${problem.input} ${problem.text}`);
+  const invalid = uid === undefined ? invalidClass(ctx, inputs, storageClass) : undefined;
+  if (invalid !== undefined) throw new RejectedError("InvalidArgument", invalid);
   const { namespace } = inputs;
   const found = await client.get(objectBucketClaimKind, inputs);
   if (found === undefined) {
@@ -84,6 +87,35 @@ export async function resolveClaim(
   const id = claimIdFor(inputs, storageClass, found?.metadata.uid ?? "");
   await requireNamesAvailable(client, inputs, id.uid, contestedBucket(id));
   return { storageClass, found };
+}
+
+/** The error for a class whose parameters a bundled driver rejects. */
+export function invalidClass(
+  ctx: RunContext,
+  claim: ClaimInputs,
+  storageClass: ClaimClass,
+): string | undefined {
+  const problem = classParametersProblem(ctx.drivers.named(claim.driverName) ?? {}, "both", storageClass);
+  return problem && invalidClassMessage(describe(storageClassKind, storageClass), problem);
+}
+
+/** The current class, for a claim whose stored copy is unusable. */
+export async function correctedClass(
+  ctx: RunContext,
+  client: KubernetesClient,
+  inputs: ClaimInputs,
+  id: ClaimId,
+): Promise<ClaimClass> {
+  const storageClass = inputs.storageClass ?? (await lookUpClass(ctx, client, inputs));
+  const invalid = invalidClass(ctx, inputs, storageClass);
+  if (invalid !== undefined) throw new RejectedError("InvalidArgument", invalid);
+  if (brownfieldBucketOf(storageClass.parameters)?.bucketId === (id.isExisting ? id.bucket : undefined))
+    return storageClass;
+  throw new RejectedError(
+    "ClaimImmutable",
+    `${describe(storageClassKind, storageClass)} now provides another bucket than ${describe(objectBucketClaimKind, inputs)} has requested. ` +
+      "The claim has no bucket yet. Remove it from the program, run `pulumi up`, and add it again.",
+  );
 }
 
 /** @param uid `""` if the claim does not exist yet. */

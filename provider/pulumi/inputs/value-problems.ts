@@ -1,7 +1,7 @@
 import { isSecretOutput, isUnknown, isRecord } from "../../util/values";
 import type { InputProblem, ObjectType, ValueType } from "./described";
 import { describeType, isMap, isUnresolved, className, typeOfResource } from "./value-kinds";
-import { nearName } from "./near-name";
+import { nearName } from "../../util/near-name";
 
 /** Validates a value recursively. Problems include paths but never values. */
 export function valueProblems(path: string, given: unknown, type: ValueType): InputProblem[] {

@@ -28,6 +28,7 @@ import { CheckFailures, choiceProblem } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from "../../util/values";
+import { validateClass } from "../../lifecycle/invalid-class";
 import { keepObjects } from "../../lifecycle/objects";
 import { nameProblem } from "../../contracts/fields/naming";
 import { parametersProblem } from "../../contracts/fields/limits";
@@ -87,6 +88,8 @@ export function check(
   const given = inputs.authenticationType;
   inputs.authenticationType = normalizeAuthenticationType(given);
   validateInputs(ctx, failures, news, inputs, resourceKind);
+  if (olds.name === undefined && inputs.existingAccount === undefined)
+    validateClass(failures, inputs.bucketAccessClassName, "grant", inputs);
   const name = nameAccount(history, record, olds, news, inputs);
   inputs.name = name;
   ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);

@@ -5,6 +5,7 @@ import { decideDeletion, deletesData, storedFacts } from "../../deletion/decisio
 import { warnOfLongId } from "../../driver/issued-fields";
 import { keepNameFromUid } from "../../kubernetes/identity";
 import { ownedAccountOf } from "../../lifecycle/bucket-account";
+import { validateClass } from "../../lifecycle/invalid-class";
 import { keepObjects } from "../../lifecycle/objects";
 import { CheckFailures } from "../../pulumi/check-failures";
 import { withSecretParameters } from "../../pulumi/secret-input";
@@ -67,6 +68,8 @@ export function check(
   unnamed.deletionPolicy ??= "Retain";
   validateContractChange(failures, olds, unnamed.driver);
   validateInputs(failures, news, unnamed, resourceKind);
+  if (olds.name === undefined && unnamed.existingBucketId === undefined)
+    validateClass(failures, unnamed.bucketClassName, "create", unnamed);
 
   const former = keepFormerNames(olds, history, unnamed);
   const inputs = withName(ctx, { olds, news, history }, unnamed, former);

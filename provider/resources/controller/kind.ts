@@ -1,3 +1,4 @@
+import { classParametersProblem, invalidClassMessage } from "../../contracts/class-parameters";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
 import {
@@ -131,7 +132,14 @@ export async function requireSource(
       `${describe(model.kind, desired.metadata)} needs ${describe(source.kind, source)}, which does not exist. Check the name, and that the controller is installed.`,
     );
   }
-  return found ?? undefined;
+  if (found === null) return undefined;
+  // The controller would copy the class once, and the claim would then fail even after a correction.
+  const use = model.bucket === undefined ? "grant" : "create";
+  const problem = classParametersProblem({ driverName: found["driverName"] }, use, {
+    parameters: found["parameters"],
+  });
+  if (problem === undefined) return found;
+  throw new CosiError("InvalidArgument", invalidClassMessage(describe(source.kind, source), problem));
 }
 
 /** Explains a 404 that is caused by the API version, and not by a missing object. */

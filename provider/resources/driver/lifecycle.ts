@@ -25,6 +25,7 @@ export async function create(
   const name = await nameToRecord(ctx, inputs, inputs.driverName);
   const seed = randomBytes(16).toString("hex");
   ctx.drivers.learn(seed, { isNew: true });
+  ctx.drivers.record(referenceTo({ ...inputs, driverName: name, seed }));
   return { id: inputs.logicalName, outs: outputsOf(inputs, name, seed) };
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { isSecretOutput } from "../../../provider/util/values";
 import { kindOf } from "../../../provider/plugin/kinds";
-import { nearName } from "../../../provider/pulumi/inputs/near-name";
+import { nearName } from "../../../provider/util/near-name";
 import { check } from "../../../provider/plugin/resource-calls";
 import { inputsOfResource } from "../../../provider/plugin/schema-types";
 import { assertCode } from "../../support/errors";

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import type { Invocation, StackExecutor } from "../../sequences/executors/executor";
 
+type Options = Pick<Invocation, "refresh" | "exportFails" | "stepFault">;
+
 /** A stack of the simulated engine whose program is JavaScript, with `cosi`, `driver` and `namespace` in scope. */
 export class ScriptStack {
   /** @param driver The Driver's arguments. */
@@ -11,12 +13,12 @@ export class ScriptStack {
   ) {}
 
   /** Returns the warnings and errors. */
-  up(program: string): Promise<string> {
-    return this.#run("up", program, "succeeded");
+  up(program: string, options: Options = {}): Promise<string> {
+    return this.#run("up", program, "succeeded", options);
   }
 
-  fails(program: string): Promise<string> {
-    return this.#run("up", program, "failed");
+  fails(program: string, options: Options = {}): Promise<string> {
+    return this.#run("up", program, "failed", options);
   }
 
   destroy(): Promise<string> {
@@ -31,7 +33,12 @@ export class ScriptStack {
     return data.map(({ outputs }) => outputs["bucketId"] ?? outputs["deploymentId"]);
   }
 
-  async #run(command: Invocation["command"], program: string, expected: string): Promise<string> {
+  async #run(
+    command: Invocation["command"],
+    program: string,
+    expected: string,
+    options: Options = {},
+  ): Promise<string> {
     const source = `
       const cosi = require("pulumi-cosi");
       const namespace = "staging";
@@ -41,6 +48,7 @@ export class ScriptStack {
       command,
       program: [{ type: "Script", name: "program", args: { source } }],
       variables: this.variables,
+      ...options,
     });
     assert.equal(status, expected, output);
     return output;
