@@ -28,6 +28,8 @@ interface ModeField {
 /** Reports a wider access mode. A change always replaces the account, but the preview of an unknown one shows an update. */
 export function widerModes(step: PlannedStep): WiderMode[] {
   if (step.op !== "replace" && !(step.op === "update" && hasUnknownMode(step))) return [];
+  // `moreBuckets` compares the mode of each bucket.
+  if (isReordered(step)) return [];
   const fields: readonly ModeField[] = [
     { input: "accessMode", key: "accessMode", read: (state) => readMode(state?.inputs["accessMode"]) },
     ...(isAccess(step) ? parameterFields(step) : []),
@@ -92,14 +94,15 @@ function readMode(value: unknown): Mode {
   return typeof value === "string" ? value : undefined;
 }
 
-/** Reports buckets that an existing access gains, and wider modes on its additional buckets. */
-export function moreBuckets({ op, before, after }: PlannedStep): WiderMode[] {
+/** Reports buckets that an existing access gains, and wider modes on them. Their order does not matter. */
+export function moreBuckets(step: PlannedStep): WiderMode[] {
+  const { op, before, after } = step;
   if (op !== "update" && op !== "replace") return [];
-  const previous = additionalBuckets(before);
-  return additionalBuckets(after).flatMap(({ name, id, mode }) => {
-    const old = previous.find(
-      (entry) => name !== undefined && entry.name === name && (id === undefined || entry.id === id),
-    );
+  const previous = bucketsOf(before);
+  const [first, ...additional] = bucketsOf(after);
+  return (isReordered(step) ? [first, ...additional] : additional).flatMap((listed) => {
+    const { name, id, mode } = listed;
+    const old = previous.find((entry) => isSameBucket(entry, listed));
     const isCovered =
       rightsOfMode(mode)?.every((right) => rightsOfMode(old?.mode)?.includes(right) === true) === true;
     if (old !== undefined && isCovered) return [];
@@ -107,22 +110,39 @@ export function moreBuckets({ op, before, after }: PlannedStep): WiderMode[] {
     return [
       {
         what: `the account can ${rightsOfMode(mode)?.join(" and ") ?? "access"} ${bucket}`,
-        why: "additionalBuckets changed",
+        why: listed === first ? "its first bucket changed" : "additionalBuckets changed",
       },
     ];
   });
 }
 
-function additionalBuckets(
-  state: PlannedState | undefined,
-): { name: string | undefined; id: string | undefined; mode: Mode }[] {
+interface ListedBucket {
+  readonly name: string | undefined;
+  readonly id: string | undefined;
+  readonly mode: Mode;
+}
+
+/** True if a bucket moves between the first place and `additionalBuckets`. */
+function isReordered({ before, after }: PlannedStep): boolean {
+  const [[oldFirst, ...oldOthers], [first, ...others]] = [bucketsOf(before), bucketsOf(after)];
+  return (
+    oldOthers.some((old) => isSameBucket(old, first)) || others.some((other) => isSameBucket(oldFirst, other))
+  );
+}
+
+function isSameBucket(old: ListedBucket, { name, id }: ListedBucket): boolean {
+  return name !== undefined && old.name === name && (id === undefined || old.id === id);
+}
+
+function bucketsOf(state: PlannedState | undefined): [first: ListedBucket, ...additional: ListedBucket[]] {
   const properties = state && knownProperties(state);
   const ownMode = hiddenOrValue(properties, "parameters.accessMode");
-  return toList(hiddenOrValue(properties, "additionalBuckets")).map((entry) => ({
+  const read = (entry: unknown): ListedBucket => ({
     name: readable(hiddenOrValue(entry, "bucketName")),
     id: readable(hiddenOrValue(entry, "bucketId")),
     mode: readMode(hiddenOrValue(entry, "accessMode") ?? ownMode),
-  }));
+  });
+  return [read(properties), ...toList(hiddenOrValue(properties, "additionalBuckets")).map(read)];
 }
 
 /** In controller mode, the permissions are in a class that the preview cannot read. */
