@@ -14,6 +14,7 @@ import { relink } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
 import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
+import { isUnusableCopy } from "../../lifecycle/invalid-class";
 import { type ArgsOf, objectProviderWithSteps } from "../../lifecycle/object-provider";
 import { blockedDeletion, recoveryAdvice, terminatingNotes } from "../../lifecycle/terminating";
 import { FailedResourceError } from "../../pulumi/failed";
@@ -36,7 +37,9 @@ import { removeClaim } from "./claim-removal";
 import {
   adoptClaim,
   claimIdFor,
+  correctedClass,
   formerBucket,
+  invalidClass,
   newBucketName,
   recordBucket,
   resolveClaim,
@@ -100,14 +103,20 @@ export class Claim extends DynamicResource {
 }
 
 export function createProvider(ctx: RunContext) {
+  const hasUnusableClass = async (claim: ClaimInputs) =>
+    isRecord(claim.storageClass) && !claim.adopt && isUnusableCopy(ctx, claim, "both", claim.storageClass);
+
   return objectProviderWithSteps<ClaimInputs, ClaimOutputs>(ctx, {
     type: "ObjectBucketClaim",
     identify: (claim) => identifyChild("claim", claim),
     inputKeys: claimInputKeys,
 
-    check(recorded, { reclaimPolicy, ...given }, failures) {
+    async check(recorded, { reclaimPolicy, ...given }, failures) {
       rejectModeChange(recorded, "direct");
-      const olds: Partial<ClaimInputs> = recorded;
+      const retakesClass = await hasUnusableClass(recorded);
+      const olds: Partial<ClaimInputs> = retakesClass
+        ? { ...recorded, storageClass: given.storageClass ?? null }
+        : recorded;
       const news = keepNames(olds, given);
       const inputs = keepRecorded(olds, news);
       const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
@@ -124,6 +133,8 @@ export function createProvider(ctx: RunContext) {
       if (isRecord(storageClass) && !inputs.adopt) {
         // Values in the state were already validated.
         const isNew = olds.name === undefined;
+        const invalid = isNew || retakesClass ? invalidClass(ctx, inputs, storageClass) : undefined;
+        if (invalid !== undefined) failures.add("", invalid);
         const isConfigNew = isNew || !sameConfig(olds.additionalConfig, news.additionalConfig);
         for (const { input, text } of claimProblems(inputs, storageClass, { isNew, isConfigNew })) {
           failures.add(input, text);
@@ -137,7 +148,7 @@ export function createProvider(ctx: RunContext) {
       return inputs;
     },
 
-    diff(id, olds, news) {
+    async diff(id, olds, news) {
       const replaces: string[] = identityChanges(olds, news, ["namespace", "name"]);
       if (!isUnknown(news.storageClassName) && olds.storageClassName !== news.storageClassName) {
         replaces.push("storageClassName");
@@ -190,7 +201,7 @@ export function createProvider(ctx: RunContext) {
         compared.some(
           (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
         );
-      return diffResult(olds, news, replaces, isChanged);
+      return diffResult(olds, news, replaces, isChanged || (await hasUnusableClass(olds)));
     },
 
     async create(given) {
@@ -208,7 +219,9 @@ export function createProvider(ctx: RunContext) {
     async update(id, olds, news) {
       const client = await ctx.clusters.connect(news.kubernetes ?? {});
       // A class read from the cluster is in the outputs, unless the create failed early.
-      const storageClass = olds.storageClass ?? news.storageClass ?? null;
+      const storageClass = (await hasUnusableClass(olds))
+        ? await correctedClass(ctx, client, news, readClaimId(id))
+        : (olds.storageClass ?? news.storageClass ?? null);
       const inputs = {
         ...news,
         ...select(olds, ["formerBuckets"]),
