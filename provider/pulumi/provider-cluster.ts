@@ -1,4 +1,7 @@
 // Reads the cluster of an explicit @pulumi/kubernetes provider, whose settings are undeclared outputs.
+import { existsSync } from "node:fs";
+import { homedir, userInfo } from "node:os";
+import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
 import { withCode } from "../util/errors";
 import { nonEmpty } from "../util/values";
@@ -74,9 +77,22 @@ export function providerConnection(provider: pulumi.ProviderResource): ProviderC
       ? undefined
       : (nonEmpty(process.env["KUBECONFIG"]) ?? "~/.kube/config");
   return {
-    kubeconfig: pulumi.secret(providerSetting(provider, "kubeconfig").apply((given) => given ?? fallback)),
+    kubeconfig: pulumi.secret(providerSetting(provider, "kubeconfig").apply((given) => (given === undefined ? fallback : inAccountHome(given)))),
     context: providerSetting(provider, "context"),
   };
+}
+
+/** The plugin takes `~` for the account's home folder, even if `HOME` names another one, as it does in some CI jobs. */
+function inAccountHome(kubeconfig: string): string {
+  if (!kubeconfig.startsWith("~/")) return kubeconfig;
+  try {
+    const { homedir: home } = userInfo();
+    const file = join(home, kubeconfig.slice(2));
+    return home !== homedir() && existsSync(file) ? file : kubeconfig;
+  } catch {
+    // A container can run under a user ID that has no account.
+    return kubeconfig;
+  }
 }
 
 /**
