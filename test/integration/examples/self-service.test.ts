@@ -47,7 +47,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     const data = await secret(namespace, name);
     return {
       bucket: text(data, "BUCKET_NAME"),
-      endpoint: text(data, "AWS_ENDPOINT_URL"),
+      endpoint: text(data, "AWS_ENDPOINT_URL_S3"),
       region: text(data, "AWS_REGION"),
       accessKeyId: text(data, "AWS_ACCESS_KEY_ID"),
       secretAccessKey: text(data, "AWS_SECRET_ACCESS_KEY"),
