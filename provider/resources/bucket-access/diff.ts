@@ -23,6 +23,7 @@ import { needsRenewal, plansRenewal } from "./renewal";
 import { accountOf, requireReplaceable } from "./replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "./state";
+import { warnOfGainedRights } from "../gained-rights";
 
 /** Plans a replacement, a rotation or an update in place. An access holds no data, so no replacement is rejected. */
 export async function diff(
@@ -84,6 +85,8 @@ function planUpdate(
     ctx.objectUsage.use(olds.objects);
     if (olds.accountId !== null) warnOfSharedAccount(ctx, olds, olds.accountId);
     record.use(accountOf(ctx, olds));
+    // The mode of an additional bucket changes in place.
+    warnOfGainedRights(ctx, olds, news);
   }
   // An additional bucket is being replaced: either this run has created it, or Pulumi passes it as unknown before it does.
   // The new bucket may get the same ID, so the list would look unchanged. But some stores delete the key's permissions

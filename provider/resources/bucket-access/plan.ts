@@ -45,6 +45,7 @@ import { LayoutError } from "./secret-layouts";
 import { storeBucketNameProblem } from "./store-bucket-name";
 import { checkServiceAccount, keepServiceAccount } from "./service-account";
 import type { AccessObjects } from "../../lifecycle/model";
+import { replacedTerms, warnOfGainedRights } from "../gained-rights";
 
 const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
@@ -106,6 +107,8 @@ export function check(
     recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkEnforcedRights(ctx, failures, inputs);
+  // The inputs can have an outdated copy of a class in the cluster. The grant compares its current values.
+  if (liveClass === undefined) warnOfGainedRights(ctx, replacedTerms(history), inputs);
   warnOfUnseenPods(ctx, history, inputs);
   checkSecretOptions(failures, olds, inputs);
   if (nameIsSecret === true && olds.name !== name) warnOfPlainId(ctx, "access", news.logicalName, "name");

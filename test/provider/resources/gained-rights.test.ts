@@ -1,0 +1,125 @@
+import assert from "node:assert/strict";
+import { unknownValue } from "../../../provider/util/values";
+import { alwaysOkDriver } from "../../support/cosi-v1alpha1";
+import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
+import { bucketAccessProvider, bucketProvider, deploymentAccessProvider } from "../../support/providers";
+import { beginRun, closeConnections } from "../../support/run";
+import { driverReference } from "../../support/settings";
+
+const driver = driverReference("unix:///unused.sock");
+
+/** Returns a function that previews an edit, and returns the rights in its warnings. */
+function previewOf(provider: unknown, base: Properties) {
+  const resource = new Lifecycle(provider);
+  const check = async (olds: Properties, news: Properties) => {
+    const { inputs, failures } = await resource.check(olds, { logicalName: "app", ...base, ...news });
+    assert.deepEqual(failures, []);
+    return inputs;
+  };
+  return async (before: Properties, after: Properties): Promise<string> => {
+    const lines = await printed(async () => {
+      beginRun();
+      const olds = await check({}, before);
+      beginRun();
+      const state = { bucketId: "b1", ...olds, accountId: "a1", granted: null, schemaVersion: 1 };
+      if ((await resource.diff(state, await check(olds, after))).replaces?.length) await check({}, after);
+    });
+    return lines
+      .flatMap((line) => /access app: .* gains the rights to: (.*?)\. If/.exec(line)?.[1] ?? [])
+      .join("\n");
+  };
+}
+
+describe("the warning about gained rights", () => {
+  const bucket = { bucketName: "b1", bucketId: "b1" };
+  const key = previewOf(bucketAccessProvider, { driver, ...bucket });
+  const edits: [object, unknown, string][] = [
+    [{ prefix: "a/" }, undefined, "access the whole bucket"],
+    [{ prefix: "a/b/" }, { prefix: "a/" }, "access the objects below a/"],
+    [{ accessMode: "ro" }, {}, "write; delete objects"],
+    [{ accessMode: "wo" }, {}, "read"],
+    [{ allowDelete: "false" }, {}, "delete objects"],
+    [{ allowDelete: "false" }, { accessMode: "ro" }, ""],
+    [{}, { prefix: "a/", allowBucketListing: "true" }, ""],
+    [{ prefix: "a/" }, unknownValue, ""],
+    [{ prefix: "a/" }, { prefix: unknownValue }, ""],
+  ];
+  for (const [before, after, gained] of edits) {
+    it(`names "${gained}" from ${JSON.stringify(before)} to ${JSON.stringify(after)}`, async () => {
+      assert.equal(await key({ parameters: before }, { parameters: after }), gained);
+    });
+  }
+
+  it("prints no secret path", async () => {
+    const secret = (path: string) => ({
+      parameters: { prefix: path, allowDelete: "false", deletePrefixes: path },
+      secretParameters: true,
+    });
+    assert.equal(
+      await key(secret("a/"), secret("b/")),
+      "access objects outside the former prefix; delete more objects",
+    );
+  });
+
+  it("names an additional bucket that loses its mode", async () => {
+    const second = (accessMode?: string) => ({
+      additionalBuckets: [{ bucketName: "b2", bucketId: "b2", accessMode }],
+    });
+    assert.equal(await key(second("ro"), second()), "write in bucket b2");
+  });
+
+  it("waits for the rotation that applies an edited class", async () => {
+    const ofClass = (trigger: string, parameters = {}) => ({
+      bucketAccessClassName: "keys",
+      parameters,
+      rotation: { trigger },
+    });
+    assert.equal(await key(ofClass("1", { prefix: "a/" }), ofClass("1")), "");
+    assert.equal(await key(ofClass("1", { prefix: "a/" }), ofClass("2")), "access the whole bucket");
+  });
+
+  it("covers an update that grants again with an edited class", async () => {
+    const fake = await alwaysOkDriver().start();
+    const access = new Lifecycle(bucketAccessProvider);
+    const wide = {
+      driver: driverReference(fake.endpoint),
+      logicalName: "app",
+      bucketAccessClassName: "keys",
+      ...bucket,
+    };
+    try {
+      beginRun();
+      const { outputs } = await access.create({ ...wide, parameters: { accessMode: "wo" } });
+      beginRun();
+      assert.match(
+        String(await printed(() => access.update({ ...outputs, granted: null }, wide))),
+        /rights to: read/,
+      );
+    } finally {
+      await closeConnections();
+      fake.stop();
+    }
+  });
+
+  it("covers a database login", async () => {
+    const login = previewOf(deploymentAccessProvider, {
+      driver: { ...driver, contract: "deployment.v1alpha1" },
+      deploymentName: "b1",
+      deploymentId: "b1",
+    });
+    const mode = (value: string) => ({ parameters: { mode: value } });
+    assert.equal(await login(mode("readonly"), mode("readwrite")), "write");
+    assert.equal(await login(mode("connect"), {}), "read; write");
+    assert.equal(await login(mode("admin"), {}), "");
+  });
+
+  it("covers the 2020 contracts", async () => {
+    const february = previewOf(bucketProvider, { driver: { ...driver, contract: "cosi-2020-02" } });
+    assert.equal(await february({ accessMode: "ro" }, {}), "write; delete objects");
+    const july = previewOf(bucketAccessProvider, {
+      driver: { ...driver, contract: "cosi-2020-07" },
+      ...bucket,
+    });
+    assert.match(await july({ policyActions: { allow: ["s3:GetObject"] } }, {}), /policyActions/);
+  });
+});
