@@ -8,9 +8,10 @@ import { bucketsOf, isDatabase, type StoredAccess } from "./stored-access";
 export function notesOfUse(access: StoredAccess, { key, trial, publicAccess }: Observation): string[] {
   const ofQuotas = bucketsOf(access).flatMap(({ shown }, index) => {
     const limits = publicAccess?.responses[index]?.reachedLimits ?? [];
-    return limits.length === 0
-      ? []
-      : `Bucket ${shown} has reached its quota of ${limits.join(" and ")}, so the store rejects new objects.`;
+    return limits.map(
+      (limit) =>
+        `Bucket ${shown} is near or has reached its quota of ${limit}. The store rejects uploads that exceed it.`,
+    );
   });
   if (trial?.outcome === "badSignature" && key !== "rejected") {
     const ofSignature = `The store at ${trial.address} rejects the key's signature. Either the key has a new secret, or a proxy changes the Host header. If the workloads fail too, replace the key.`;

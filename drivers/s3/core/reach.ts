@@ -35,7 +35,7 @@ export interface ReachSources {
   readonly usageOf?: (bucket: string) => Promise<Readonly<Record<"bytes" | "objects", Usage>>>;
 }
 
-/** As the store reports them. Anything but a positive number means no limit. */
+/** As the store reports them. A limit that is negative or no number means none. */
 interface Usage {
   readonly used: unknown;
   readonly limit: unknown;
@@ -106,12 +106,15 @@ export async function findReach(
   };
 }
 
+/** A store rejects the upload that would cross a limit, so the usage of a full bucket stays below it. */
+const nearlyFull = 0.95;
+
 /** A full bucket is only worth a note, so an administrator who may not read its usage gets none. */
 async function reachedLimits({ usageOf }: ReachSources, bucket: string): Promise<string[]> {
   const usage = await usageOf?.(bucket).catch(() => undefined);
-  return Object.entries(usage ?? {}).flatMap(([unit, { used, limit }]) =>
-    typeof limit === "number" && limit > 0 && Number(used) >= limit
-      ? `${limit} ${limit === 1 ? unit.slice(0, -1) : unit}`
+  return Object.entries(usage ?? {}).flatMap(([unit, { used = 0, limit }]) =>
+    typeof limit === "number" && limit >= 0 && Number(used) >= limit * nearlyFull
+      ? `${limit} ${limit === 1 ? unit.slice(0, -1) : unit}, with ${Number(used)} in use`
       : [],
   );
 }

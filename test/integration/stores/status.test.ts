@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
+import { garageCall } from "../../../tools/local/stores/garage";
 import { useStatusStack } from "../../support/cli/status-stack";
 import {
   methodsOf,
@@ -160,5 +161,17 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     testRecreatedBucket(stack, "Retain");
     testTriedKey(stack);
     testFullQuota(stack);
+
+    it("notes a quota of zero, which the store enforces", async () => {
+      const [Bucket, { admin = assert.fail() }] = [stack.bucket(), stack.store()];
+      await stack.up();
+      const { id } = await garageCall<{ id: string }>(admin, `GetBucketInfo?globalAlias=${Bucket}`);
+      await garageCall(admin, `UpdateBucket?id=${id}`, { quotas: { maxObjects: 0 } });
+      await assert.rejects(
+        (await stack.application()).putObject({ Bucket, Key: "a", Body: "data" }),
+        /quota/i,
+      );
+      assert.match((await stack.status()).notes.join(), /quota of 0 objects/);
+    });
   });
 });

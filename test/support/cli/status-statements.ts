@@ -204,6 +204,20 @@ export function testFullQuota({ bucket, up, status, application }: Stack): void 
     );
     assert.match(full.notes.join(), /has reached its quota of 1 object,/);
   });
+
+  it("notes a size quota from 95%, where uploads fail although the usage is below the limit", async () => {
+    await up({ name: bucket(), settings: { quota: { maxSize: "1Mi" } } });
+    const client = await application();
+    const upload = (Key: string, kiB: number) =>
+      client.putObject({ Bucket: bucket(), Key, Body: Buffer.alloc(kiB * 1024) });
+    await upload("a", 972);
+    assert.deepEqual((await status()).notes, []);
+    await upload("b", 4);
+    const { verdict, notes } = await status();
+    assert.equal(verdict, "0");
+    assert.match(notes.join(), /quota of 1048576 bytes, with 999424 in use/);
+    await assert.rejects(upload("c", 52), /quota/i);
+  });
 }
 
 /** @param isOld Up to 4.18, there is no `s3.anonymous.set`, and the action `Write` can set the bucket's policy. */
