@@ -7,6 +7,7 @@ import type { AccessOutputs } from "../../provider/resources/bucket-access/state
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
 import { isDataType } from "../review/resources";
+import { findingsOfClass } from "./class-rights";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
@@ -33,6 +34,7 @@ export function findingsOf(
       ? [...findingsOfPods(access, observed), ...ofUntracked(observed), ...ofRights(observed)]
       : []),
     ...(observed ? findingsOfExtras(status.name, observed) : []),
+    ...findingsOfClass(access, observed?.excessRights),
     ...ofUpdate(access),
     ...ofSchedule(status, now),
     ...ofOldKeys(status.keys, Array.isArray(observed?.revoked), now),

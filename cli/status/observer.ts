@@ -30,6 +30,7 @@ import { canonical, readRecord, readString } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
+import { ClassObserver, type ExcessRights } from "./class-rights";
 import { KeyTrials, type TriedKey } from "./key-trial";
 import { ReachObserver, type PublicObservation } from "./reach-observer";
 import {
@@ -46,6 +47,7 @@ import { findEdits } from "./written-entries";
 
 /** What the store and the cluster have for one access. */
 export interface Observation extends AccessObservation, Pick<TriedKey, "trial"> {
+  readonly excessRights?: ExcessRights;
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
   /** For each bucket of the access, its ownership record, if that was compared. */
@@ -80,6 +82,7 @@ export class Observer {
   readonly #workloads: WorkloadIndex;
   readonly #reach: ReachObserver;
   readonly #trials: KeyTrials;
+  readonly #classes = new ClassObserver((target) => this.#connect(target));
   /** The calls for one bucket run in turn anyway. If the store stops, the accesses that queue here make none. */
   readonly #buckets = new KeyedLock();
   readonly #clusters = new Map<string, Promise<KubernetesClient>>();
@@ -108,15 +111,16 @@ export class Observer {
     const { entry, secret } = access;
     if (containsHidden([entry.outputs, secret?.entry.outputs]))
       return { ...storeUnknown(encrypted), missingBuckets: encrypted };
-    const [store, inCluster] = await Promise.all([
+    const [store, inCluster, excessRights] = await Promise.all([
       access.source === "controller"
         ? this.#inController(access)
         : this.#buckets.run(bucketKeyOf(entry), () => this.#inStore(access)),
       secret && this.#inCluster(this.#accountOf(access), locationOf(secret), access.written),
+      this.#classes.excessRights(access),
     ]);
     const tried =
       needsTrial(access, store) && (await this.#trials.try(access, () => this.#apiServerOf(access)));
-    return { ...store, ...tried, ...(inCluster && { secret: inCluster }) };
+    return { ...store, ...tried, excessRights, ...(inCluster && { secret: inCluster }) };
   }
 
   /** The check of the Secret reports a cluster that cannot be reached. */

@@ -102,6 +102,7 @@ export const findingCodes = [
   "untracked-key",
   "changed-rights",
   "denied-rights",
+  "wider-than-class",
   "extra-key",
   "extra-group",
   "extra-policy",
@@ -135,6 +136,7 @@ export interface Unchecked {
     | "schedule"
     | "key"
     | "rights"
+    | "class"
     | "extras"
     | "other keys"
     | "bucket"

@@ -146,6 +146,7 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
     ["schedule", hasEncryptedSchedule(access) && { reason, isPermanent: false }],
     ["key", observed?.key],
     ["rights", observed?.rights],
+    ["class", observed?.excessRights],
     ...(observed?.extras?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => ["extras", why]),
     ["other keys", observed?.untracked],
     ["bucket", observed?.missingBuckets],

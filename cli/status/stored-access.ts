@@ -4,7 +4,14 @@ import { contractTraits, deploymentProperties } from "../../provider/contracts/t
 import { componentTypes, isAppComponent, resourceTypes, typeName } from "../../provider/models/descriptors";
 import { requireKnownFormat } from "../../provider/pulumi/state-format";
 import { readStoredOutputs } from "../../provider/plugin/stored-state";
-import { isRecord, mapValues, readList, readRecord, readString } from "../../provider/util/values";
+import {
+  isRecord,
+  mapValues,
+  readList,
+  readRecord,
+  readString,
+  readStringMap,
+} from "../../provider/util/values";
 import { withoutSecretWrappers, type ExportedResource } from "../exported-state";
 import {
   hasBundledDriver,
@@ -44,6 +51,8 @@ export interface StoredAccess {
   readonly bucket: Entry | undefined;
   /** For the main bucket and each additional one, the resources of this stack that create or adopt it. */
   readonly declarations: readonly (readonly Entry[])[];
+  /** The `additionalConfig` of an ObjectBucketClaim in direct mode, which applies where its class is silent. */
+  readonly claimParameters: Readonly<Record<string, string>>;
   /** The Secrets and ConfigMaps that the component writes for workloads. */
   readonly written: readonly Entry[];
   /** Absent if the access has no Secret, or if the state has lost its name. */
@@ -82,6 +91,9 @@ export function storedAccesses(resources: readonly ExportedResource[]): StoredAc
         leftOvers: all.filter((other) => other !== entry),
         bucket: manages === "data" ? entry : buckets.get(bucketKeyOf(entry))?.[0],
         declarations: [{}, ...readList(entry.outputs["additionalBuckets"])].map(declarationsOf),
+        claimParameters: readStringMap(
+          parts.find(({ type }) => typeName(type) === "Claim")?.outputs["additionalConfig"],
+        ),
         written: parts.filter(({ type }) => /cosi\/kubernetes:(Secret|ConfigMap)$/.test(type)),
         secret,
         lacksSecret: secret === undefined && isAppComponent(typeOfUrn(entry.declaredAs)),

@@ -22,13 +22,14 @@ type RightsInput =
   | "existingAccount"
   | "bucketName";
 
+type Rights = Partial<Pick<AccessInputs, RightsInput>> & { readonly accessMode?: string };
+
 /** An access, or a cosi-2020-02 bucket, whose account has the bucket's `accessMode`. */
-type Terms = Pick<AccessInputs, "driver" | "logicalName"> &
-  Partial<Pick<AccessInputs, RightsInput>> & { readonly accessMode?: string };
+type Terms = Pick<AccessInputs, "driver" | "logicalName"> & Rights;
 
 /** Replace the descriptions that quote a path, if the parameters are secret. */
 const withoutPaths: Partial<Record<RightsParameter, string>> = {
-  prefix: "access objects outside the former prefix",
+  prefix: "access objects outside the prefix",
   deletePrefixes: "delete more objects",
 };
 
@@ -49,9 +50,7 @@ export function warnOfGainedRights(
   if ((before.existingAccount ?? after.existingAccount) !== undefined) return;
   if (containsUnknown([after.parameters, after.accessMode, after.policyActions])) return;
   const isKey = contractTerms(before.driver).object === "bucket";
-  const gained = isKey
-    ? [...gainedOnBuckets(before, after), ...gainedByLimits(before, after)]
-    : gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]);
+  const gained = gainedRights(before, after, { isKey });
   if (gained.length === 0) return;
   ctx.log.warn(
     "access",
@@ -61,6 +60,17 @@ export function warnOfGainedRights(
   );
 }
 
+/** What a key or a database login can do with `after`, but not with `before`. */
+export function gainedRights(
+  before: Rights,
+  after: Rights,
+  { isKey }: { readonly isKey: boolean },
+): string[] {
+  return isKey
+    ? [...gainedOnBuckets(before, after), ...gainedByLimits(before, after)]
+    : gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]);
+}
+
 /** A mode that only another driver knows cannot be compared. */
 function gainedByMode(before = "rw", after = "rw"): string[] {
   return (
@@ -68,7 +78,7 @@ function gainedByMode(before = "rw", after = "rw"): string[] {
   );
 }
 
-function gainedOnBuckets(before: Terms, after: Terms): string[] {
+function gainedOnBuckets(before: Rights, after: Rights): string[] {
   const had = [before.bucketName, ...additionalBuckets(before).map(({ bucketName }) => bucketName)];
   const on = (name: string | undefined) => gainedByMode(modeOf(before, name), modeOf(after, name));
   // The policy actions of cosi-2020-07 take the place of the mode, and each driver has its own.
@@ -85,7 +95,7 @@ function gainedOnBuckets(before: Terms, after: Terms): string[] {
   ];
 }
 
-function gainedByLimits(before: Terms, after: Terms): string[] {
+function gainedByLimits(before: Rights, after: Rights): string[] {
   const isSecret = before.secretParameters === true || after.secretParameters === true;
   const [old, next] = [limitsOf(before), limitsOf(after)];
   // A key that could read the whole bucket could also list it.
@@ -97,18 +107,18 @@ function gainedByLimits(before: Terms, after: Terms): string[] {
 }
 
 /** A read-only key neither deletes nor locks, whatever its parameters allow. */
-function limitsOf(terms: Terms): KeyRights {
+function limitsOf(terms: Rights): KeyRights {
   const rights = parseRights((name) => terms.parameters?.[name]);
   return modeOf(terms) === "ro"
     ? { ...rights, allowDelete: false, deletePrefixes: [], allowRetention: false }
     : rights;
 }
 
-function modeOf(terms: Terms, bucket?: string): string {
+function modeOf(terms: Rights, bucket?: string): string {
   const entry = additionalBuckets(terms).find(({ bucketName }) => bucketName === bucket);
   return entry?.accessMode ?? terms.accessMode ?? terms.parameters?.["accessMode"] ?? "rw";
 }
 
-function additionalBuckets({ additionalBuckets: buckets = [] }: Terms) {
+function additionalBuckets({ additionalBuckets: buckets = [] }: Rights) {
   return isUnknown(buckets) ? [] : buckets;
 }

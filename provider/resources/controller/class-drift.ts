@@ -1,21 +1,40 @@
+import { rightsParameters } from "../../contracts/extension/key-rights";
+import { stringsAt } from "../../kubernetes/fields";
 import type { KubernetesObject } from "../../kubernetes/object";
-import { isUnknown, readString } from "../../util/values";
+import { select } from "../../util/select";
+import { isUnknown, readString, readStringMap, tryParseRecord } from "../../util/values";
 import { classDigest } from "./class-digest";
 import { ifAllowed, type Operation, type RelatedObject } from "./kind";
 import type { ControlledInputs, ControlledOutputs } from "./state";
 import type { Warnings } from "./warnings";
 
 /**
- * The output that records the class of a new access. An adopted account may have been granted with any values.
+ * The outputs that record the class of a new access. An adopted account may have been granted with any values.
  *
  * @param live The class, if it was read before the access was created.
  */
 export function grantedClassOf(
   { claimUid, adopt, declaredClass }: ControlledInputs,
   live: KubernetesObject | undefined,
-): Pick<ControlledOutputs, "grantedClass"> {
+): Pick<ControlledOutputs, "grantedClass" | "__grantedRights"> {
   const grantedClass = live === undefined ? declaredClass : classDigest(live);
-  return claimUid === undefined || adopt === true || grantedClass === undefined ? {} : { grantedClass };
+  if (claimUid === undefined || adopt === true || grantedClass === undefined) return {};
+  const rights = live && select(stringsAt(live, "parameters"), ["accessMode", ...rightsParameters]);
+  return { grantedClass, ...(rights && { __grantedRights: JSON.stringify(rights) }) };
+}
+
+/** The parameters that gave an access its rights, or `undefined` if they are unknown. */
+export function grantedParameters(
+  { grantedClass, __grantedRights: rights }: ControlledOutputs,
+  live: KubernetesObject,
+): Record<string, string> | undefined {
+  if (rights !== undefined) return readStringMap(tryParseRecord(rights));
+  // Up to 0.8.0, the state has only the digest. That is enough if at most the mode was edited.
+  const current = stringsAt(live, "parameters");
+  const others = Object.fromEntries(Object.entries(current).filter(([key]) => key !== "accessMode"));
+  return [current, others, ...["ro", "wo", "rw"].map((accessMode) => ({ ...others, accessMode }))].find(
+    (parameters) => classDigest({ ...live, parameters }) === grantedClass,
+  );
 }
 
 /** Records an edit of the live class in a refresh, so that later previews warn without reading it. */

@@ -99,6 +99,8 @@ export interface ControlledOutputs extends ControlledInputs, Provisioned, Stored
   lost: boolean;
   /** The digest of an access's class at the time of the grant, if the class was known. */
   grantedClass?: string;
+  /** The parameters of that class that define rights, as secret JSON, if the class could be read. */
+  __grantedRights?: string;
   /** The digest that the last refresh found, if it differs. */
   editedClass?: string;
   /** The waiting keys, oldest first. Absent if there are none. */

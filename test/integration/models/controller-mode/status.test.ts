@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
+import { bucketAccessClassKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { secretOutput } from "../../../../provider/util/values";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
-import { adminClient } from "../../../../tools/local/stores/clients";
+import { adminClient, s3Client } from "../../../../tools/local/stores/clients";
 import { startFaultProxy, type FaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { accessesIn, runStatus } from "../../../support/cli/status";
@@ -95,6 +96,56 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     await deleteKey();
     await expect("1 dead dead-key", `${env.store.endpoint} does not know the key. Change rotation.trigger`);
     await up(claimed({ rotation: { trigger: 1 } }));
+    await expect("0 works");
+  });
+
+  it("reports a key that is wider than its class, if the team may read the class", async () => {
+    const metadata = { name: namespace };
+    const edit = (parameters: object) => env.client.patch(bucketAccessClassKind, metadata, { parameters });
+    const program = (trigger: number) => claimed({ bucketAccessClassName: namespace, rotation: { trigger } });
+    async function write() {
+      const {
+        AWS_ACCESS_KEY_ID: accessKeyId = "",
+        AWS_SECRET_ACCESS_KEY: secretAccessKey = "",
+        BUCKET_NAME: Bucket,
+      } = await secret();
+      await s3Client({ ...env.store, accessKeyId, secretAccessKey }).putObject({
+        Bucket,
+        Key: "a",
+        Body: "data",
+      });
+    }
+    await env.client.create(bucketAccessClassKind, {
+      metadata,
+      driverName: env.driverName,
+      authenticationType: "Key",
+    });
+    await up(program(1));
+    await expect("0 works", '"check": "class"', "may not be read");
+    await env.bindClusterReader(namespace);
+    await expect("0 works", "does not record the rights");
+    await up(program(2));
+
+    await edit({ prefix: "hidden/" });
+    await up(program(2), { refresh: true });
+    const narrowed = await status();
+    assert.deepEqual(
+      [narrowed.verdict, narrowed.text.includes("hidden/")],
+      ["1 works wider-than-class", false],
+    );
+    await edit({ prefix: null, accessMode: "ro" });
+    await write();
+    await expect("1 works wider-than-class", "gives: write", "Change rotation.trigger");
+    const released = (await stack.state()).map(({ urn, outputs }) => ({
+      urn,
+      outputs: { ...outputs, __grantedRights: undefined },
+    }));
+    assert.equal((await status(released)).verdict, "1 works wider-than-class");
+
+    await up(program(3));
+    await assert.rejects(write(), { name: "AccessDenied" });
+    await expect("0 works");
+    await edit({ accessMode: "rw" });
     await expect("0 works");
   });
 

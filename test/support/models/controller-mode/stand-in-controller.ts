@@ -1,6 +1,6 @@
 import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
-import { fieldAt, stringAt } from "../../../../provider/kubernetes/fields";
+import { fieldAt, stringAt, stringsAt } from "../../../../provider/kubernetes/fields";
 import { changeMetadata } from "../../../../provider/kubernetes/metadata";
 import {
   secretKind,
@@ -10,6 +10,7 @@ import {
 import { openTransport } from "../../../../provider/kubernetes/transport";
 import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
 import {
+  bucketAccessClassKind,
   bucketAccessKind,
   bucketClaimKind,
   bucketClassKind,
@@ -260,11 +261,18 @@ export class StandInController {
     if (behavior === "failing") return this.#event(bucketAccessKind, access, "FailedGrantAccess");
     const { namespace = "", uid = "" } = access.metadata;
     const bucket = await this.#bucketOf(access);
+    const accessClass = await this.client.get(bucketAccessClassKind, {
+      name: text(access, "spec", "bucketAccessClassName"),
+    });
     this.#begin("grant");
     const key = await this.#call(
       "grant",
       access,
-      this.driver.grant(text(bucket, "status", "bucketID"), `ba-${uid}`),
+      this.driver.grant(
+        text(bucket, "status", "bucketID"),
+        `ba-${uid}`,
+        stringsAt(accessClass, "parameters"),
+      ),
     );
     const info = {
       metadata: { name: `bc-${uid}`, creationTimestamp: null },

@@ -1,0 +1,125 @@
+import assert from "node:assert/strict";
+import type { KubernetesKind } from "../../../provider/kubernetes/object";
+import { defaultGroup, kindsOf } from "../../../provider/models/deployment/kinds";
+import { storageClassKind } from "../../../provider/models/objectbucket/kinds";
+import { bucketAccessClassKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { readRecord } from "../../../provider/util/values";
+import { startLocalPostgres } from "../../../tools/local/postgres";
+import { environmentOf } from "../../../tools/local/postgres-access";
+import { rowOf, runStatus } from "../../support/cli/status";
+import { withEnvironment } from "../../support/environment";
+import type { Declaration } from "../../support/sequences/executors/executor";
+import { useSimulatedStack } from "../../support/simulated-stack";
+
+describe("pulumi-cosi status after an edit of a class in direct mode, with a simulated engine", function () {
+  const { driver, store, cluster, state, up, otherStack } = useSimulatedStack("minio");
+  const namespace = "staging";
+  const declare = (type: string, name: string, args: object) => ({ type, name, args });
+
+  async function expect(verdict: string): Promise<string> {
+    const result = await withEnvironment({ ...store().variables, ...cluster().variables }, async () =>
+      runStatus(await state()),
+    );
+    assert.equal(`${result.code} ${rowOf(result, "app")["STATUS"] ?? result.err}`, verdict, result.out);
+    return result.out;
+  }
+
+  /** The class `keys` starts with the default rights, which include writing. */
+  async function narrowAndRotate(
+    { apiVersion, plural }: KubernetesKind,
+    readOnly: object,
+    program: (rotation: object) => Declaration[],
+  ): Promise<void> {
+    const { issuer } = cluster();
+    const classes = `/apis/${apiVersion}/${plural}`;
+    await up(program({ trigger: 1 }));
+    const original = readRecord(await issuer.send("GET", `${classes}/keys`));
+    const metadata = { ...readRecord(original["metadata"]), resourceVersion: undefined };
+    // The parameters of a StorageClass are immutable.
+    await issuer.send("DELETE", `${classes}/keys`);
+    await expect("0 key ok, class unknown");
+    await issuer.send("POST", classes, { ...original, metadata, parameters: readOnly });
+    assert.match(await expect("1 wider than class"), /class keys no longer gives: write.*rotation\.trigger/);
+    await up(program({ trigger: 2 }));
+    await expect("0 ok");
+    await issuer.send("DELETE", `${classes}/keys`);
+    await issuer.send("POST", classes, { ...original, metadata });
+    await expect("0 ok");
+  }
+
+  it("reports a BucketAccess that can still write, until it is rotated", async () => {
+    await otherStack("cosi", [
+      declare("objectstorage.BucketClass", "gold", { driver }),
+      declare("objectstorage.BucketAccessClass", "keys", { driver, authenticationType: "Key" }),
+    ]);
+    await narrowAndRotate(bucketAccessClassKind, { accessMode: "ro" }, (rotation) => [
+      declare("objectstorage.BucketClaim", "photos", {
+        namespace,
+        driver,
+        bucketClassName: "gold",
+        protocols: ["S3"],
+      }),
+      declare("objectstorage.BucketAccess", "app", {
+        namespace,
+        bucketClaim: { $resource: "photos" },
+        bucketAccessClassName: "keys",
+        credentialsSecretName: "app",
+        rotation,
+      }),
+    ]);
+  });
+
+  it("reports an ObjectBucketClaim, but not the right that its additionalConfig adds", async () => {
+    const additionalConfig = { prefix: "in/", allowBucketListing: "true" };
+    await otherStack("rook", [
+      declare("objectbucket.StorageClass", "keys", {
+        driver,
+        allowedAdditionalConfig: Object.keys(additionalConfig),
+      }),
+    ]);
+    await narrowAndRotate(storageClassKind, { accessMode: "ro", prefix: "in/" }, (rotation) => [
+      declare("objectbucket.ObjectBucketClaim", "app", {
+        namespace,
+        driver,
+        storageClassName: "keys",
+        bucketName: "photos",
+        additionalConfig,
+        rotation,
+      }),
+    ]);
+  });
+
+  it("reports a DeploymentAccess", async () => {
+    const postgres = await startLocalPostgres();
+    const server = declare("Driver", "server", {
+      command: ["deployment-driver-postgres"],
+      contract: "deployment.v1alpha1",
+      environment: environmentOf(postgres),
+    });
+    const onServer = { driver: { $resource: "server" } };
+    try {
+      await otherStack("databases", [
+        server,
+        declare("deployment.DeploymentClass", "gold", onServer),
+        declare("deployment.DeploymentAccessClass", "keys", { ...onServer, authenticationType: "Key" }),
+      ]);
+      await narrowAndRotate(kindsOf(defaultGroup).deploymentAccessClass, { mode: "readonly" }, (rotation) => [
+        server,
+        declare("deployment.DeploymentRequest", "orders", {
+          namespace,
+          ...onServer,
+          deploymentClassName: "gold",
+        }),
+        declare("deployment.DeploymentAccess", "app", {
+          namespace,
+          deploymentRequest: { $resource: "orders" },
+          deploymentAccessClassName: "keys",
+          credentialsSecretName: "app",
+          rotation,
+        }),
+      ]);
+    } finally {
+      await postgres.stop();
+    }
+  });
+});
