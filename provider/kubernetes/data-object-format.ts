@@ -1,4 +1,5 @@
 import { isRecord, mapValues } from "../util/values";
+import { isAdopted } from "./adoption";
 import { type KubernetesKind, type KubernetesObject, type OwnerReference, secretKind } from "./object";
 import type { KubernetesTarget } from "./target";
 
@@ -49,7 +50,8 @@ export function driftOf(
   }
   const changedKeys = keyDrift("data key", decoded(format, found), inputs.data);
   // An earlier refresh has copied these values into the state, so only its notes show that they are not the program's.
-  const copied = (inputs.drift ?? []).filter(
+  // It copies none from an adopted Secret.
+  const copied = (isAdopted(found) ? [] : (inputs.drift ?? [])).filter(
     (note) => (/^data key (\S+) was/.exec(note)?.[1] ?? "") in inputs.data,
   );
   return [
