@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "../../provider/pulumi/program-error";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
@@ -177,7 +178,7 @@ export class Installations {
   /** Kubernetes requires the group of a CRD to be a domain name with a dot. */
   requireGroup(group: string, example: string): void {
     if (objectNameProblem(group) === undefined && group.includes(".")) return;
-    throw new pulumi.RunError(
+    throw new ProgramError(
       invalidValue(`${this.#module}.install: group`, group, `a domain such as "${example}"`).message,
     );
   }
@@ -385,5 +386,5 @@ export function rejectUnsupportedConfig(module: string): void {
 }
 
 function installError(message: string): pulumi.RunError {
-  return new pulumi.RunError(withCode("InvalidArgument", message));
+  return new ProgramError(withCode("InvalidArgument", message));
 }

@@ -1,5 +1,6 @@
 // Converts the `kubeconfig` and `context` of a program to the strings that the providers read and store.
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "./program-error";
 import { withCode } from "../util/errors";
 import { canonical } from "../util/values";
 import { derive } from "./derive";
@@ -48,7 +49,7 @@ export function settingText(key: string, value: unknown, prefix: string): string
   if (typeof value === "string" || value === undefined || value === null) return value as string | undefined;
   if (key === "kubeconfig" && isMap(value)) return canonical(value);
   const expected = key === "kubeconfig" ? "a string or an object" : "a string";
-  throw new pulumi.RunError(
+  throw new ProgramError(
     withCode("InvalidArgument", `${prefix}${key} must be ${expected}, not ${describeType(value)}.`),
   );
 }

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { homedir, userInfo } from "node:os";
 import { join } from "node:path";
 import * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "./program-error";
 import { withCode } from "../util/errors";
 import { nonEmpty } from "../util/values";
 import { settingText } from "./cluster-input";
@@ -77,7 +78,11 @@ export function providerConnection(provider: pulumi.ProviderResource): ProviderC
       ? undefined
       : (nonEmpty(process.env["KUBECONFIG"]) ?? "~/.kube/config");
   return {
-    kubeconfig: pulumi.secret(providerSetting(provider, "kubeconfig").apply((given) => (given === undefined ? fallback : inAccountHome(given)))),
+    kubeconfig: pulumi.secret(
+      providerSetting(provider, "kubeconfig").apply((given) =>
+        given === undefined ? fallback : inAccountHome(given),
+      ),
+    ),
     context: providerSetting(provider, "context"),
   };
 }
@@ -114,7 +119,7 @@ export function providerCluster(
       const text =
         `${subject}: the kubernetes provider ${pulumi.resourceName(provider)} sets ${key}, which is not supported. ` +
         "Use a provider that selects its cluster with kubeconfig and context, or set kubeconfig on this resource.";
-      throw new pulumi.RunError(withCode("InvalidArgument", text));
+      throw new ProgramError(withCode("InvalidArgument", text));
     });
   const cluster = { ...connection, kubeconfig };
   clusters.set(provider, cluster);

@@ -1,4 +1,5 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
+import { ProgramError } from "../../pulumi/program-error";
 import {
   conflictWithProvider,
   emptySetting,
@@ -97,9 +98,7 @@ export class DriverClusters {
       provider === undefined
         ? "the stack disables the default kubernetes provider. Pass a k8s.Provider in the provider option, or set"
         : "the settings of its kubernetes provider cannot be read. Set";
-    throw new pulumi.RunError(
-      withCode("InvalidArgument", `${this.#subject}: ${problem} ${input}.kubeconfig.`),
-    );
+    throw new ProgramError(withCode("InvalidArgument", `${this.#subject}: ${problem} ${input}.kubeconfig.`));
   }
 }
 
