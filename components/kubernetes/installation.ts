@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { withDependencies } from "../../provider/pulumi/derive";
 import { ProgramError } from "../../provider/pulumi/program-error";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { objectNameProblem } from "../../provider/kubernetes/names";
@@ -330,7 +331,13 @@ export class Installations {
     const usesStackConfig = isDefaultCluster(args);
     if (usesStackConfig) rejectUnsupportedConfig(this.#module);
     const provider = usesStackConfig ? stackProvider(name, crds) : clusterProvider(name, connection, crds);
-    const target = { ...connection, clusterUid: crds.clusterUid, stackId: crds.stackId };
+    // A bucket has the target and its claim's identity in one input, so it would be deleted along with the source of a
+    // kubeconfig. The CRDs resource is never replaced, and keeps the order.
+    const target = {
+      ...withDependencies(connection, Promise.resolve([crds])),
+      clusterUid: crds.clusterUid,
+      stackId: crds.stackId,
+    };
     return { mode, model, crds, target, provider, owner, conflictingDeployment };
   }
 
