@@ -6,25 +6,36 @@
  * name or namespace would replace the claim. Objects that dynamic resources write match no such transformation.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { dependenciesOf, withDependencies } from "../../provider/pulumi/derive";
-import { appendTransformation, wrapTransformations } from "../../provider/pulumi/sdk-workarounds";
+import { dependenciesOf, resolveInput, withDependencies } from "../../provider/pulumi/derive";
+import {
+  appendTransformation,
+  createOutput,
+  internalsOf,
+  unknownIfNull,
+  wrapTransformations,
+} from "../../provider/pulumi/sdk-workarounds";
 import { withCode } from "../../provider/util/errors";
-import { split } from "../../provider/util/select";
+import { select, split } from "../../provider/util/select";
 import { readRecord, sameValue } from "../../provider/util/values";
 import type { NamedComponent } from "./custom-resource";
 
 const maps = ["labels", "annotations"] as const;
 
+/** The inputs of `metadata` other than the program's labels and annotations. */
+interface Identity {
+  readonly name: pulumi.Input<string>;
+  readonly namespace?: pulumi.Input<string>;
+}
+
 /**
  * Must be the first transformation of a custom resource.
  *
  * @param managed The package's annotations, which no transformation can override.
- * @param identity The inputs of `metadata` whose replacement must replace the object.
  */
 export function mergingMetadata(
   named: NamedComponent,
   managed: pulumi.Output<Readonly<Record<string, string>>>,
-  identity: object,
+  identity: Identity,
 ): pulumi.ResourceTransformation {
   let hasRun = false;
   return ({ resource }) => {
@@ -64,14 +75,29 @@ export function mergingMetadata(
  * Before Pulumi deletes a resource to replace it, it deletes every object whose `metadata` depends on that resource,
  * because the name might change. The sources of labels and annotations therefore move to `dependsOn`.
  */
-function replacedOnlyWith(identity: object): pulumi.ResourceTransformation {
+function replacedOnlyWith(identity: Identity): pulumi.ResourceTransformation {
   return ({ props, opts }) => {
     const metadata: unknown = props["metadata"];
     return {
-      props: { ...props, metadata: withDependencies(metadata, dependenciesOf(identity)) },
+      props: {
+        ...props,
+        metadata: withDependencies(withKnownName(metadata, identity), dependenciesOf(identity)),
+      },
       opts: pulumi.mergeOptions(opts, { dependsOn: dependenciesOf(metadata) }),
     };
   };
+}
+
+/** One unknown label makes the whole output unknown, and a preview would take that for a new name. */
+function withKnownName(metadata: unknown, identity: Identity): unknown {
+  if (!pulumi.runtime.isDryRun() || !pulumi.Output.isInstance(metadata)) return metadata;
+  const { isKnown, isSecret } = internalsOf(metadata);
+  const value = Promise.all([isKnown, resolveInput(identity)]).then(([isWhole, { value: known }]) => {
+    if (isWhole || known === undefined) return metadata;
+    const pending = unknownIfNull(pulumi.output(null));
+    return { ...select(known, ["name", "namespace"]), labels: pending, annotations: pending };
+  });
+  return createOutput([], value, Promise.resolve(true), isSecret, Promise.resolve([]));
 }
 
 let outputMembers: readonly string[] | undefined;

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { isUnknown } from "@pulumi/pulumi/output";
 import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import * as cosi from "../../../index";
 import { isSecretOutput, readRecord } from "../../../provider/util/values";
@@ -120,6 +121,25 @@ describe("an annotation from another resource's secret output", () => {
       );
     });
   }
+});
+
+describe("a label that a preview does not know", () => {
+  it("leaves the claim's name and namespace known", async () => {
+    const program = () => {
+      const bucketClass = new cosi.objectstorage.BucketClass("gold", {
+        driver: new cosi.Driver("store", { endpoint }),
+      });
+      const labels = { app: new k8s.core.v1.ConfigMap("source").metadata.name };
+      new cosi.objectstorage.BucketClaim("photos", { namespace, bucketClass, protocols: ["S3"], labels });
+    };
+    const answer: Answer = (args) => (args.name === "source" ? { id: "", state: {} } : namedDriver(args));
+    const objects = (await run(program, { preview: true, answer })).filter(({ type }) =>
+      type.startsWith("kubernetes:"),
+    );
+    const metadata = readRecord(only(objects, "BucketClaim").inputs["metadata"]);
+    assert.deepEqual([metadata["name"], metadata["namespace"]], ["photos", namespace]);
+    assert.ok(isUnknown(metadata["labels"]));
+  });
 });
 
 describe("a transformation of every kubernetes: resource", () => {
