@@ -8,12 +8,12 @@ USER 0
 WORKDIR /opt/pulumi-cosi
 COPY pulumi-cosi-*.tgz ./
 # The drivers do not load Pulumi's SDKs, which are most of the dependencies.
-RUN tar -xzf pulumi-cosi-*.tgz --strip-components=1 package/package.json package/LICENSE package/dist package/proto \
+RUN tar -xzf pulumi-cosi-*.tgz --strip-components=1 \
  && export npm_config_cache=/tmp/npm \
  && npm pkg delete scripts workspaces devDependencies peerDependencies \
       dependencies.@pulumi/pulumi dependencies.@pulumi/kubernetes \
  && npm install --ignore-scripts --no-audit --no-fund \
- && rm -r /tmp/npm ./*.tgz \
+ && rm -r /tmp/npm ./*.tgz docs examples \
  && mkdir -p /usr/local/bin /var/lib/cosi \
  && chown 65532:65532 /var/lib/cosi \
  && chmod +x dist/drivers/*/main.js \

@@ -98,6 +98,7 @@ new k8s.apps.v1.Deployment(
               startupProbe: {
                 exec: { command: ["test", "-S", socket] },
                 periodSeconds: 2,
+                timeoutSeconds: 5,
                 failureThreshold: 60,
               },
               resources: { requests: { memory: "256Mi" } },

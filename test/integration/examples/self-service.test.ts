@@ -110,11 +110,12 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
 
   it("gives a team a bucket without a skipped check, and lets it repair a stranded claim", async () => {
     await controller.setBehavior("racing");
-    assert.doesNotMatch(await shop.up(), /warning|forbidden/i);
+    const output = await shop.up();
     await controller.setBehavior("normal");
     const key = await keyIn("shop");
     bucket = key.bucket;
     await s3Client(key).putObject({ Bucket: bucket, Key: "cat", Body: "meow" });
+    assert.doesNotMatch(output, /warning|forbidden/i);
   });
 
   it("keeps the key valid when the sidecar repeats its grant", async () => {
