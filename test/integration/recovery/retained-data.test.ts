@@ -59,9 +59,9 @@ describe("the way back to retained data after destroy", function () {
     it(`finds the data of an ${kind.type} and of a core resource under the names in their aliases`, async () => {
       const stack = await scriptStack("staging", kind);
       const program = (app: string, core: string) => `
-        new cosi.${kind.type}("${app}", { namespace, driver }, { aliases: [{ name: "Shop 1" }] });
+        new cosi.${kind.type}("${app}", { namespace, driver }, { aliases: [{ name: "shop.1" }] });
         new cosi.${kind === bucket ? "Bucket" : "Deployment"}("${core}", { driver }, { aliases: [{ name: "logs" }] });`;
-      await stack.up(program("Shop 1", "logs"));
+      await stack.up(program("shop.1", "logs"));
       const ids = await server.ids();
       await stack.up(program("storefront", "events"));
       await stack.destroy();
