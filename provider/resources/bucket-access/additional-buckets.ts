@@ -97,7 +97,8 @@ export function warnOfNewFirstBucket(ctx: RunContext, olds: AccessInputs, news: 
   const staying = namesIn(olds).filter((name) => namesIn(news).includes(name));
   if (staying.length === 0) return;
   const text =
-    `A key cannot change its first bucket, ${olds.bucketName}, so this update replaces the key. The old key is ` +
+    `A key cannot change its first bucket, ${olds.bucketName}, so this update replaces the key. To keep the ` +
+    `key, keep ${olds.bucketName} first, and list the others as additional buckets. Otherwise the old key is ` +
     `revoked without an overlap, and also stops working for ${staying.join(", ")}. Restart its workloads with ` +
     "restartWorkloads or podAnnotations. For other consumers, declare a second access, move them to it, then remove this one.";
   ctx.log.warn("access", olds.logicalName, withCode("FirstBucketChanged", text));
