@@ -1,5 +1,8 @@
 import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
-import { mutableParameters } from "../../../provider/contracts/extension/database-settings";
+import {
+  copyDatabaseAdvice,
+  mutableParameters,
+} from "../../../provider/contracts/extension/database-settings";
 import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
@@ -181,7 +184,10 @@ export class Deployments {
     const { role, database } = await this.find(session, id);
     if (database === undefined) throw notFound();
     if (!database.ours || !this.#isManaged(id, role)) {
-      throw new DriverError("failed-precondition", "the database was not created by this driver");
+      throw new DriverError(
+        "failed-precondition",
+        `the database was not created by this driver; ${copyDatabaseAdvice}`,
+      );
     }
     if (role?.record?.complete !== true || database.broken) {
       throw new DriverError(

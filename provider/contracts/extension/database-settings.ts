@@ -55,3 +55,7 @@ export function effectiveParameters(declared: Declared): Record<string, string> 
 export function dropsOnDelete(declared: Declared): boolean {
   return effectiveParameters(declared)["onDelete"] === "drop";
 }
+
+/** For a database that the bundled driver did not create. */
+export const copyDatabaseAdvice =
+  "copy its data into a new database (docs/app-database.md#move-a-database-in)";

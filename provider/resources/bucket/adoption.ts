@@ -1,5 +1,6 @@
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
+import { copyDatabaseAdvice } from "../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../contracts/metadata";
 import { knownContract } from "../../contracts/registry";
 import { causeIn } from "../../driver/call/cause";
@@ -9,6 +10,8 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
+import { isAppDatabaseUrn } from "../../util/type-token";
+import { isBundledPostgresDriver } from "../deployment/identity";
 import { servesExtension } from "../driver/capabilities";
 import { connect } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
@@ -41,24 +44,41 @@ export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInp
 }
 
 /**
- * Verifies that a bucket exists before it is adopted. Does nothing if the driver has no call that reads a bucket.
+ * Verifies that a bucket exists before it is adopted, and that the driver can grant logins for the database of an
+ * `AppDatabase`. Does nothing if the driver has no call for that.
  *
- * @throws CosiError `BucketNotFound`
+ * @throws CosiError `BucketNotFound` or `AdoptionFailed`
  */
 export async function requireExisting(
   ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
 ): Promise<void> {
-  if (!servesExtension(ctx, inputs.driver)) return;
+  // Any other deployment may be used only through `existingAccount`, which works with every database.
+  const isDatabase = isAppDatabaseUrn(inputs.parent);
+  if (!(isDatabase ? isBundledPostgresDriver(inputs.driver) : servesExtension(ctx, inputs.driver))) return;
   const target = { ...targetOf(ctx, inputs, bucketId), limitSeconds: lookupLimitSeconds };
   try {
-    await extensionClient(connect(ctx, inputs.driver), target).getBucketSettings({ bucketId, fields: [] });
+    const client = extensionClient(connect(ctx, inputs.driver), target);
+    // Without a key, the driver does not look for the database.
+    await (isDatabase
+      ? client.getDeploymentSettings({ deploymentId: bucketId, keys: ["connectionLimit"] })
+      : client.getBucketSettings({ bucketId, fields: [] }));
   } catch (error) {
     if (hasCode(error, status.UNIMPLEMENTED)) return;
+    if (isDatabase && isForeignDatabase(error)) {
+      const text =
+        `Database ${bucketId} cannot be adopted, because it was not created by this driver. Remove ` +
+        `existingDeploymentId, and ${copyDatabaseAdvice}.`;
+      throw new CosiError("AdoptionFailed", text, { cause: error });
+    }
     if (!hasCode(error, status.NOT_FOUND)) {
       // A failed lookup does not prove that the bucket is missing: the driver may lack the right to read its tags.
-      ctx.log.warn("bucket", bucketId, `it is adopted without verifying that it exists. ${errorText(error)}`);
+      ctx.log.warn(
+        isDatabase ? "deployment" : "bucket",
+        bucketId,
+        `it is adopted without verifying that it exists. ${errorText(error)}`,
+      );
     } else if (!ctx.records.all().some(({ nextName }) => nextName === bucketId)) {
       // The bucket is missing, and no other resource of the program is about to create it.
       throw notFound(inputs, bucketId, error);
@@ -101,7 +121,24 @@ export async function takeOwnership(
   }
 }
 
-function notFound({ driver, objects }: CheckedInputs, bucketId: string, cause: DriverError): CosiError {
+/** The code alone also stands for an interrupted create, and for failures of the server. */
+function isForeignDatabase(error: unknown): boolean {
+  return (
+    hasCode(error, status.FAILED_PRECONDITION) && error.details.reason.includes("not created by this driver")
+  );
+}
+
+function notFound(
+  { driver, objects, parent }: CheckedInputs,
+  bucketId: string,
+  cause: DriverError,
+): CosiError {
+  if (isAppDatabaseUrn(parent)) {
+    const text =
+      `Database ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}. ` +
+      "Correct existingDeploymentId.";
+    return new CosiError("BucketNotFound", text, { cause });
+  }
   const input = objects === undefined ? "existingBucketId" : modelNamed(objects.model).advice.existingId;
   const explanation = explanationOf(cause);
   if (explanation !== undefined) {

@@ -1,4 +1,5 @@
 import type { CallTarget, InputAdvice } from "../../contracts/contract";
+import { copyDatabaseAdvice } from "../../contracts/extension/database-settings";
 import { contractTerms } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
@@ -16,7 +17,8 @@ const appDatabaseAdvice: InputAdvice = {
   policyInput: "deletionPolicy",
   existingId: "existingDeploymentId",
   nameTaken:
-    "choose another databaseName, or adopt a database of this driver with existingDeploymentId instead",
+    "choose another databaseName, or adopt a database of this driver with existingDeploymentId instead. Any other " +
+    `database cannot be adopted, so ${copyDatabaseAdvice}`,
 };
 
 /** The advice for a child of an app component, which has other inputs than the core resources. */

@@ -110,6 +110,50 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     assert.equal((await stack.settings()).limit, 5);
   });
 
+  describe("a database that was made with CREATE DATABASE", () => {
+    const steps = "docs/app-database.md#move-a-database-in";
+    const adopting = { existingDeploymentId: "wiki" };
+    before(() => query(stack.postgres, "CREATE DATABASE wiki"));
+
+    it("is not adopted or recorded, and the errors link to the steps for a copy", async () => {
+      assertCode(await failingUp(adopting), "AdoptionFailed", "wiki", steps);
+      assert.doesNotMatch(JSON.stringify(stack.state()), /wiki/);
+      assertCode(await failingUp({ databaseName: "wiki" }), "BucketAlreadyExists", steps);
+      assertCode(
+        await failingUp({ existingDeploymentId: "wikki" }),
+        "BucketNotFound",
+        "existingDeploymentId",
+      );
+      assert.doesNotMatch(await up(), /existingDeploymentId/);
+      await stack.fill();
+    });
+
+    it("is adopted with a warning if the lookup fails, and is not looked up again", async () => {
+      await stack.succeed([]);
+      assert.match(
+        await failingUp(adopting, { outage: { at: 0, losesReply: false } }),
+        /adopted without verifying/,
+      );
+      assertCode(await failingUp({ ...adopting, protectData: false }), "DriverCallFailed", steps);
+    });
+
+    it("works with existingAccount", async () => {
+      const existingAccount = {
+        accountId: "editor",
+        credentials: { postgres: { PGPASSWORD: "editor-password" } },
+      };
+      const output = await stack.succeed([
+        { type: "Deployment", name: "wiki", args: { driver: { $resource: "postgres" }, ...adopting } },
+        {
+          type: "DeploymentAccess",
+          name: "editor",
+          args: { deployment: { $resource: "wiki" }, existingAccount },
+        },
+      ]);
+      assert.doesNotMatch(output, /warning/);
+    });
+  });
+
   it("reject invalid values", async () => {
     for (const [args, text] of [
       [{ connectionLimit: 0 }, "connectionLimit must be"],
