@@ -1,4 +1,5 @@
 import { sha256 } from "../util/values";
+import { deleteAdvice } from "./delete-advice";
 import { RejectedError } from "./kubernetes-error";
 import { describe, type KubernetesKind, type KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
@@ -98,20 +99,13 @@ export function requireOwnedByUid(
   kind: KubernetesKind,
   object: KubernetesObject,
   owner: { kind: string; name: string; uid: string },
+  advice = `Choose another name, or ${deleteAdvice(kind, object, owner)}`,
 ): void {
   if (isOwnedByUid(object, owner.uid)) return;
-  // After the import of an older state, the object can belong to an owner that has the same name but another UID, and is
-  // in no state. Nothing will remove the finalizers for that owner, so a plain delete would hang.
-  const { ownerReferences = [], finalizers = [] } = object.metadata;
-  const isLeftOver = ownerReferences.some(
-    ({ kind: ownerKind, name }) => ownerKind === owner.kind && name === owner.name,
-  );
-  const release =
-    isLeftOver && finalizers.length > 0 ? `remove its finalizers (${finalizers.join(", ")}) and ` : "";
   throw new RejectedError(
     "ForeignObject",
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
-      `ownerReference has its UID ${owner.uid}). Choose another name, or ${release}delete it first.`,
+      `ownerReference has its UID ${owner.uid}). ${advice}`,
   );
 }
 

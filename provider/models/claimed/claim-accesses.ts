@@ -1,9 +1,10 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { forceDeleteCommand } from "../../kubernetes/delete-advice";
 import { isDeletableBy } from "../../kubernetes/foreign-object";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
-import { forceDeleteCommand, untrackedCauses } from "../../lifecycle/untracked";
+import { untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";

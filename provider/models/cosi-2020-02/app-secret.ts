@@ -2,6 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../../driver/progress";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isImmutable } from "../../kubernetes/data-object-format";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { RejectedError, KubernetesError } from "../../kubernetes/kubernetes-error";
@@ -43,7 +44,8 @@ export async function awaitSecretName(
     if (elapsed >= seconds * 1000) {
       throw new RejectedError(
         "ForeignObject",
-        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). Delete the Secret if it is unused, or change secretName.`,
+        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). Change secretName, or if the Secret is unused, ` +
+          deleteAdvice(secretKind, found, { kind: "Bucket", name: bucket.name }),
       );
     }
     progress.report(elapsed, `${subject}; waiting for the name to become free (${wholeSeconds(elapsed)})`);

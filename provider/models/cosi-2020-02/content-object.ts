@@ -1,4 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import { createOrGet } from "../../kubernetes/finalizers";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import {
@@ -68,7 +69,7 @@ export function requireOwn(kinds: Kinds, bucket: ObjectIdentity, found: Kubernet
   throw new RejectedError(
     "ForeignObject",
     `${describe(kinds.bucketContent, content)} exists and does not belong to ${describe(kinds.bucket, bucket)} ` +
-      `(UID ${bucket.uid}). Delete it if it is unused.`,
+      `(UID ${bucket.uid}). If it is unused, ${deleteAdvice(kinds.bucketContent, found)}`,
   );
 }
 

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import { rememberAccountData } from "../../lifecycle/bucket-account";
 import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
@@ -180,7 +181,8 @@ async function prepareSecretName(
   if (!belongsToContent(kinds, inputs, found)) {
     throw new RejectedError(
       "ForeignObject",
-      `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. Delete it if it is unused.`,
+      `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. ` +
+        `If it is unused, ${deleteAdvice(secretKind, found)}`,
     );
   }
   const content = await client.get(kinds.bucketContent, { name: inputs.content });

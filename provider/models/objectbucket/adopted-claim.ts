@@ -140,7 +140,9 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
     const reference = { namespace: claim.namespace, name };
     const found = await client.get(kind, reference);
     if (found === undefined) throw cannotAdopt(inputs, `${describe(kind, reference)} does not exist`);
-    requireOwnedByUid(kind, found, { ...claim, kind: objectBucketClaimKind.kind });
+    // Nothing could recreate the object, so the advice must not be to delete it.
+    const advice = "If a restore from a backup has dropped that ownerReference, add it again.";
+    requireOwnedByUid(kind, found, { ...claim, kind: objectBucketClaimKind.kind }, advice);
     const { deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) return found;
     throw cannotAdopt(inputs, `${describe(kind, reference)} has been terminating since ${deletionTimestamp}`);

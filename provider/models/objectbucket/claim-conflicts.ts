@@ -1,5 +1,6 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { labelValue } from "../../kubernetes/names";
 import { configMapKind, deploymentKind, describe, pathOf, secretKind } from "../../kubernetes/object";
@@ -37,8 +38,8 @@ export async function requireNamesAvailable(
     if (found === undefined || (uid !== "" && isOwnedByUid(found, uid))) continue;
     throw new RejectedError(
       "ForeignObject",
-      `${describe(kind, found.metadata)} exists and does not belong to ${claim}. Choose another ${argument} or ` +
-        "delete it.",
+      `${describe(kind, found.metadata)} exists and does not belong to ${claim}. Choose another ${argument}, or ` +
+        deleteAdvice(kind, found, { kind: objectBucketClaimKind.kind, name: inputs.name }),
     );
   }
   if (bucket !== undefined) await requireFreeBucket(client, inputs, uid, bucket);
@@ -63,7 +64,8 @@ async function requireObjectBucket(
   throw new RejectedError(
     "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it. Set ` +
-      'objectBucketNaming to "hashed", rename the claim, or delete the ObjectBucket if it is unused.',
+      'objectBucketNaming to "hashed", rename the claim, or if the ObjectBucket is unused, ' +
+      deleteAdvice(objectBucketKind, found),
   );
 }
 

@@ -1,4 +1,5 @@
 import type { KubernetesClient } from "../../kubernetes/client";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import {
   createOrGet,
   createVerified,
@@ -239,7 +240,7 @@ function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void
   throw new RejectedError(
     "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and does not belong to ` +
-      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). Delete it if it is unused.`,
+      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). If it is unused, ${deleteAdvice(objectBucketKind, found)}`,
   );
 }
 

@@ -7,10 +7,11 @@ import {
   type DataObjectInputs,
   type DataOwner,
 } from "../../kubernetes/data-object-format";
+import { forceDeleteCommand } from "../../kubernetes/delete-advice";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRejection } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
-import { pathOf, type KubernetesObject } from "../../kubernetes/object";
+import { hasFinalizer, pathOf, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { keepPriorData } from "../../kubernetes/prior-data";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
@@ -184,7 +185,13 @@ export function dataObjectProvider<
       const found = await client.get(format.kind, props);
       if (found === undefined) return;
       if (!isRecorded(found, props)) {
-        ctx.log.warn(name, pathOf(props), "was not deleted, because this stack does not own it");
+        // A copy from a backup keeps the finalizer, which would block the deletion of its namespace.
+        const finalizer = props.finalizer ?? "";
+        const advice =
+          found.metadata.ownerReferences === undefined && hasFinalizer(found, finalizer)
+            ? `. If it is unused, run: ${forceDeleteCommand(format.kind, found, [finalizer])}`
+            : "";
+        ctx.log.warn(name, pathOf(props), `was not deleted, because this stack does not own it${advice}`);
         return;
       }
       await removeDataObject(client, format, props, found);

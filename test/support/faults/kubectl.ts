@@ -19,7 +19,7 @@ export async function emulateKubectl(
   if (form === null) throw new Error(`not understood: ${command}`);
   const [, verb, namespace, resource, name = "", patch = "", key = "", value = ""] = form;
   const kind = kinds.find(
-    ({ plural, apiVersion }) => resource === `${plural}.${apiVersion.split("/", 1).join()}`,
+    ({ plural, apiVersion }) => resource === [plural, ...apiVersion.split("/").slice(0, -1)].join("."),
   );
   if (kind === undefined) throw new Error(`not understood: ${String(resource)}`);
   const reference = { namespace, name };

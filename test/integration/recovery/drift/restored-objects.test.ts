@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { secretKind } from "../../../../provider/kubernetes/object";
+import { assertCode } from "../../../support/errors";
 import { deniedText, deny } from "../../../support/faults/denying-policy";
+import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { modelWorlds, referenceOf, type World } from "../../../support/models/model-worlds";
 import { restoreFromBackup } from "../../../support/faults/restore-from-backup";
 import { assertSucceeded } from "../../../support/faults/small-stack";
@@ -19,6 +22,37 @@ for (const api of modelWorlds) {
 
     beforeEach(() => {
       world.reset();
+    });
+
+    /** Gives the stack's Secret older data and no owner, as Velero does. */
+    async function withOutdatedSecret() {
+      const fixture = await world.createStack();
+      assertSucceeded(await fixture.stack.up());
+      const { client } = await cluster();
+      const [secret] = await client.list(secretKind, { namespace: fixture.namespace });
+      assert.ok(secret);
+      await restoreFromBackup(client, secretKind, secret.metadata);
+      await client.patch(secretKind, secret.metadata, {
+        metadata: { ownerReferences: null },
+        stringData: { key: "old" },
+      });
+      const live = () => client.get(secretKind, secret.metadata);
+      async function follow(message: string) {
+        for (const command of kubectlCommands(message)) await emulateKubectl(client, [secretKind], command);
+        assert.equal(await live(), undefined, message);
+      }
+      return { stack: fixture.stack, secret, live, follow };
+    }
+
+    it("an outdated Secret is recreated after the commands that the error prints", async () => {
+      const { stack, secret, live, follow } = await withOutdatedSecret();
+      await stack.refresh();
+      const { message } = await stack.up();
+      assertCode(message, "ForeignObject");
+      await follow(message);
+      assertSucceeded(await stack.up());
+      assert.deepEqual((await live())?.["data"], secret["data"]);
+      assertSucceeded(await stack.destroy());
     });
 
     for (const object of objects) {
