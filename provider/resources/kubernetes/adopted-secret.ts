@@ -28,7 +28,7 @@ import {
   type DataObjectContent,
 } from "../../kubernetes/data-object-format";
 import { stringAt } from "../../kubernetes/fields";
-import { RejectedError } from "../../kubernetes/kubernetes-error";
+import { isDenied, KubernetesError, RejectedError } from "../../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../../kubernetes/metadata";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { isOwnedByUid } from "../../kubernetes/ownership";
@@ -200,6 +200,11 @@ export async function prepareAdoptedWrite(
       ...objectOf(secretFormat, content).data,
     },
   };
+  // A removal has no input left with which to satisfy a policy that requires one of the component's labels.
+  if (after.keys.length === 0 && Object.keys(earlierLabels).length > 0) {
+    if (await client.patch(secretKind, content, patch, { dryRun: true }).then(() => false, isDenial))
+      return { ...patch, metadata: { ...patch.metadata, labels: {} } };
+  }
   if (Object.keys(overwritten).length === 0) return patch;
   // If the API server rejected the write after the backup was created, the state would have no resource that ever
   // deletes the backup. So try the write as a dry run first.
@@ -207,7 +212,7 @@ export async function prepareAdoptedWrite(
   const edited = Object.keys(overwritten).filter(
     (key) => before.created === true || before.keys.includes(key),
   );
-  await addToBackup(client, found, overwritten, { isEdit: edited.length > 0 });
+  await addToBackup(client, found, overwritten, content, { isEdit: edited.length > 0 });
   if (edited.length > 0) {
     const text = `Overwrites the edited values of ${edited.join(", ")}. The Secret ${backupOf(found).name} has them.`;
     log.warn("Secret", pathOf(content), text);
@@ -368,6 +373,7 @@ async function addToBackup(
   client: KubernetesClient,
   secret: KubernetesObject,
   data: Entries,
+  declared: WrittenMetadata,
   { isEdit }: { readonly isEdit: boolean },
 ): Promise<void> {
   const { name, uid = "" } = secret.metadata;
@@ -381,14 +387,52 @@ async function addToBackup(
     );
   }
   if (found !== undefined && !belongsToDeletedSecret(secret, found)) {
-    await client.patch(secretKind, backup, { data });
-    return;
+    return writeBackup(declared, (metadata) => client.patch(secretKind, backup, { metadata, data }));
   }
   if (found !== undefined) await deleteBackup(client, found);
   const ownerReferences = [{ apiVersion: "v1", kind: "Secret", name, uid }];
   const annotations = { [backupAnnotation]: name, ...(isEdit && { [afterEditAnnotation]: "true" }) };
-  const metadata = { ...backup, annotations, ownerReferences };
-  await client.create(secretKind, { metadata, data });
+  await writeBackup(declared, (added) => {
+    const metadata = {
+      ...backup,
+      ...added,
+      annotations: { ...added.annotations, ...annotations },
+      ownerReferences,
+    };
+    return client.create(secretKind, { metadata, data });
+  });
+}
+
+/**
+ * A label or an annotation can make a controller copy the backup, so the backup normally gets none of the user's. If an
+ * admission policy denies the write, the labels are added, and after another denial also the annotations.
+ */
+async function writeBackup(
+  declared: WrittenMetadata,
+  write: (added: Pick<KubernetesObject["metadata"], "labels" | "annotations">) => Promise<unknown>,
+): Promise<void> {
+  const labels = declared.labels ?? {};
+  const annotations = Object.fromEntries(
+    Object.entries(declared.annotations ?? {}).filter(([key]) => !isPackageKey(key)),
+  );
+  let denial = "";
+  for (const added of [{}, { labels }, { labels, annotations }]) {
+    try {
+      await write(added);
+      return;
+    } catch (error) {
+      if (!isDenial(error)) throw error;
+      denial = error.detail;
+    }
+  }
+  throw new RejectedError(
+    "KubernetesRejected",
+    `${denial} That Secret is the backup of adoptSecret. If the policy requires a label, add it to secretLabels.`,
+  );
+}
+
+function isDenial(error: unknown): error is KubernetesError {
+  return error instanceof KubernetesError && isDenied(error.failure.detail);
 }
 
 async function deleteBackup(client: KubernetesClient, { metadata }: KubernetesObject): Promise<void> {

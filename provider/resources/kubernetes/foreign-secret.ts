@@ -1,9 +1,11 @@
 // Decides whether a component may adopt a Secret that the stack does not own (DATA-007).
 import { isImmutable } from "../../kubernetes/data-object-format";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
-import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import type { StackState } from "../../run/stack-state";
+import { withCode } from "../../util/errors";
+import type { Logger } from "../../util/logger";
 
 /** The labels and annotations of controllers that rewrite or prune a Secret without an ownerReference. */
 const controllerMarks = {
@@ -13,6 +15,19 @@ const controllerMarks = {
   "reflector.v1.k8s.emberstack.com/reflects": "Reflector",
   "cert-manager.io/certificate-name": "cert-manager",
   "kubernetes.io/service-account.name": "Kubernetes",
+};
+
+/** These marks only cause a warning: their controller may be set to write a Secret once, or other tools set them too. */
+const possibleControllerMarks = {
+  "generate.kyverno.io/policy-name": "Kyverno",
+  "replicator.v1.mittwald.de/replicate-from": "kubernetes-replicator",
+  "replicator.v1.mittwald.de/replicated-at": "kubernetes-replicator",
+  "kubed.appscode.com/origin": "Config Syncer",
+  "objectset.rio.cattle.io/hash": "Rancher or Fleet",
+  "kapp.k14s.io/app": "kapp",
+  "argocd.argoproj.io/instance": "Argo CD",
+  // Argo CD's default before version 3.
+  "app.kubernetes.io/instance": "Argo CD",
 };
 
 const retainFirst = "revert this change, set retainOnDelete: true on that resource and run `pulumi up`";
@@ -39,6 +54,16 @@ export async function requireAdoptable(state: StackState, found: KubernetesObjec
     `Pulumi would delete it with the resource ${deleter}. First ${retainFirst}. Then remove ` +
       "that resource and adopt the Secret.",
   );
+}
+
+export function warnOfPossibleController(log: Logger, { metadata }: KubernetesObject): void {
+  const present = { ...metadata.labels, ...metadata.annotations };
+  const [mark, controller] = Object.entries(possibleControllerMarks).find(([key]) => key in present) ?? [];
+  if (mark === undefined || controller === undefined) return;
+  const text =
+    `${controller} may manage this Secret, which has ${mark}. If so, it may restore the old key or delete the ` +
+    `Secret. Make ${controller} stop managing the Secret without deleting it, or set another secretName.`;
+  log.warn("Secret", pathOf(metadata), withCode("SecretManaged", text));
 }
 
 export function foreignSecretError(found: KubernetesObject): RejectedError {

@@ -103,7 +103,7 @@ interface BucketCodes {
   UnsupportedBySource: never;
   /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
   AdoptedBucket: never;
-  /** The bucket to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. */
+  /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. */
   BucketNotFound: never;
   /** `takeOwnershipFrom` does not name the bucket's owner, or the driver cannot transfer buckets. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
@@ -137,7 +137,7 @@ interface AccessCodes {
   RotationIncomplete: never;
   /** Warning: the change revokes a key before it grants the new one. To avoid the gap, move the workloads to a second access first. */
   AccessInterrupted: never;
-  /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. Let the update restart its workloads, or move them to a second access first. */
+  /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. To keep the key, keep the former bucket first. Otherwise let the update restart its workloads, or move them to a second access first. */
   FirstBucketChanged: never;
   /** Workloads still use an old key, so it was not revoked, reissued or released to the provider that deletes it. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
   OldKeyHeld: never;
@@ -167,7 +167,7 @@ interface AccessCodes {
   SecretNotRotated: never;
   /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
   RevertedKeyInUse: never;
-  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. */
+  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. In a rotation, the error also says [whether the old key is valid](rotation-reference.md#failed-updates). */
   RestartFailed: never;
   /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
   NotRestarted: never;
@@ -183,6 +183,8 @@ interface AccessCodes {
 interface KubernetesCodes {
   /** An object with this name exists and this stack does not own it. Choose another name, or [adopt an application's Secret](moving-in.md). Delete the object only if nothing uses or declares it. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. */
   ForeignObject: never;
+  /** Warning: `adoptSecret` has adopted a Secret with the label or annotation of a controller, which may restore the old key or delete the Secret. Make that controller stop managing the Secret, or set another `secretName`. */
+  SecretManaged: never;
   /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
   ObjectMissing: never;
   /** The object is being deleted. If that was a mistake, [recover it](recovery.md#a-claim-was-deleted-by-mistake). Finishing the deletion applies its deletion policy. */
@@ -229,7 +231,7 @@ interface ClaimCodes {
   CredentialsRevoked: never;
   /** An interrupted destroy may have deleted the bucket. Finish the destroy, then run `pulumi up`. */
   DeletionIncomplete: never;
-  /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. */
+  /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. For an `AppDatabase`, the driver did not create the database, so [copy it in](app-database.md#move-a-database-in). */
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */
   ClaimImmutable: never;
