@@ -28,7 +28,7 @@ export function warnOfValidKey(
 }
 
 /** The words to add to "stays valid" if the state lists a key that the last update may have revoked. */
-export function maybeRevokedSuffix({ mayBeRevoked }: WaitingKey): string {
+export function maybeRevokedSuffix({ mayBeRevoked }: Pick<WaitingKey, "mayBeRevoked">): string {
   return mayBeRevoked === true ? ", unless an earlier update has revoked it" : "";
 }
 
@@ -107,8 +107,9 @@ function explainHeldKey(reason: Obstacle, facts: GatheredFacts): string {
 
 /** Why a key stays valid, and what to do. */
 export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""): [ErrorCode, string] {
+  const proviso = newKeyProviso(facts, successor);
   if (facts.waitsForPods === true && reason !== "notGranted" && reason !== "notInSecret")
-    return ["OldKeyHeld", `${explainHeldKey(reason, facts)} ${releaseNow}`];
+    return ["OldKeyHeld", `${explainHeldKey(reason, facts)} ${releaseNow}${proviso}`];
   switch (reason) {
     case "notGranted":
       return [
@@ -124,7 +125,7 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
     case "unknown":
       return [
         "OldKeyHeld",
-        `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)} ${revokeNow}`,
+        `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)} ${revokeNow}${proviso}`,
       ];
     case "upcoming":
     case "leaving": {
@@ -156,6 +157,12 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
           `${waitVariable}=0, then restart the workloads.`,
       ];
   }
+}
+
+/** Qualifies the advice to end a key. The failed request may be the read of the Secret, which may lack the new key. */
+function newKeyProviso(facts: GatheredFacts, successor: string): string {
+  const mayBeUnread = facts.holders === "unknown" && successor !== "";
+  return mayBeUnread ? ` Do that only if ${secretOf(facts)} has the new key.` : "";
 }
 
 export function stillInUse(facts: GatheredFacts): string {

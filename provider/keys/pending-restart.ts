@@ -36,8 +36,6 @@ type RestartTiming = Pick<SecretChange, "precedesWorkloads">;
 export interface RestartWait {
   readonly rotation: RotationSchedule | undefined;
   readonly startedAt: number;
-  /** A sentence for the error message, which says what a failed wait means for the key. */
-  readonly consequence?: string;
 }
 
 /**
@@ -160,7 +158,7 @@ export async function awaitRestart(
       throw new RejectedError(
         "WorkloadUnavailable",
         `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}. ` +
-          `${wait?.consequence ?? ""}Fix the workload, then run \`pulumi up\` again. If its rollout is only slow, ` +
+          `Fix the workload, then run \`pulumi up\` again. If its rollout is only slow, ` +
           `raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
       );
     }

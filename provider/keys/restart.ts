@@ -83,6 +83,7 @@ async function missingRights(client: KubernetesClient, namespace: string): Promi
  * caller polls this function: it leaves a running rollout alone, whoever started it, and repeats a restart that was reverted.
  *
  * @returns The old Pods that a rollout is replacing, and the time of the latest restart of their workloads.
+ * @throws CosiError `RestartFailed` if the API server did not accept a restart. The other workloads are restarted first.
  */
 export async function restartOldPods(
   ctx: RunContext,
@@ -92,17 +93,34 @@ export async function restartOldPods(
   const { attempts } = ctx.restarts;
   const moving: SecretUser[] = [];
   const blocked: string[] = [];
+  const failures = new Map<string, KubernetesError>();
   let restartedAt = 0;
   for (const pod of await listSecretUsers(client, secret)) {
-    if (!predates(pod, change)) continue;
+    if (!predates(pod, change) || failures.has(workloadName(pod))) continue;
     const id = `${client.server} ${workloadName(pod)}`;
-    const obstacle = pod.terminatesAt === undefined ? await restartFor(ctx, change, pod, id) : undefined;
-    if (obstacle === undefined) moving.push(pod);
-    else blocked.push(obstacle === "Job" ? workloadName(pod) : `${workloadName(pod)} (${obstacle})`);
+    try {
+      const obstacle = pod.terminatesAt === undefined ? await restartFor(ctx, change, pod, id) : undefined;
+      if (obstacle === undefined) moving.push(pod);
+      else blocked.push(obstacle === "Job" ? workloadName(pod) : `${workloadName(pod)} (${obstacle})`);
+    } catch (error) {
+      if (!(error instanceof KubernetesError)) throw error;
+      failures.set(workloadName(pod), error);
+    }
     restartedAt = Math.max(restartedAt, attempts.get(id)?.at ?? 0);
   }
   warnOfBlocked(ctx, secret, blocked);
-  return { moving, restartedAt };
+  if (failures.size === 0) return { moving, restartedAt };
+  const reasons = [...failures].map(([workload, { detail }]) => `${workload} was not restarted. ${detail}`);
+  throw new CosiError(
+    "RestartFailed",
+    `${describe(secretKind, secret)} is updated, but ${reasons.join(" ")} To restart the workloads yourself, ` +
+      "remove restartWorkloads.",
+    { cause: [...failures.values()][0] },
+  );
+}
+
+export function isFailedRestart(error: unknown): error is CosiError {
+  return error instanceof CosiError && error.errorCode === "RestartFailed";
 }
 
 export function workloadName({ namespace, workload }: SecretUser): string {
@@ -180,7 +198,7 @@ async function restartWorkload(
 }
 
 async function patchTemplate(
-  { client, secret }: SecretChange,
+  { client }: SecretChange,
   kind: KubernetesKind,
   workload: KubernetesObject,
   { annotation, label }: Pick<RestartAttempts, "annotation" | "label">,
@@ -192,14 +210,8 @@ async function patchTemplate(
   try {
     return await client.patch(kind, workload.metadata, { spec: { template: { metadata } } });
   } catch (error) {
-    if (!(error instanceof KubernetesError)) throw error;
-    if (error.notFound) return workload;
-    throw new CosiError(
-      "RestartFailed",
-      `${describe(secretKind, secret)} is updated, but ${describe(kind, workload.metadata)} was not restarted. ` +
-        `${error.detail} To restart the workloads yourself, remove restartWorkloads.`,
-      { cause: error },
-    );
+    if (error instanceof KubernetesError && error.notFound) return workload;
+    throw error;
   }
 }
 

@@ -5,6 +5,7 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import { CosiError } from "../util/errors";
 import { decideByEvidence, decideRevoke, type KeyEvidence, type RevokeDecision } from "./decision";
 import {
   gatherReissueFacts,
@@ -29,9 +30,9 @@ import {
 import { periodOfHiddenKey } from "./periods";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
 import { markLeftBehind } from "./replaced-entries";
-import { restartOldPods } from "./restart";
+import { isFailedRestart, restartOldPods } from "./restart";
 import type { SecretUser } from "./secret-users";
-import { listingOf } from "./situation";
+import { listingOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
 const pollMs = 1000;
@@ -47,8 +48,8 @@ type Settled = Exclude<RevokeDecision, { action: "wait" }>;
 export interface KeyAccess {
   readonly observed: Observations;
   readonly send: Send;
-  /** True only if the key's own store confirms that it no longer has the key. A failed request gives false. */
-  readonly isGone?: () => Promise<boolean>;
+  /** Whether the key's own store no longer has the key. A failed request gives `undefined`. */
+  readonly isGone?: () => Promise<boolean | undefined>;
 }
 
 /**
@@ -58,6 +59,7 @@ export interface KeyAccess {
  */
 export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess): Promise<Settled> {
   const { account, key, successor } = old;
+  if (access.observed.adopted === true) account.record.recordKey(key.name, { validity: "adopted" });
   const [decision, facts] = await settle(ctx, account.label, () => factsAboutKey(ctx, old, access));
   ctx.log.secrets.forget(key.accountId);
   const isAdopted = facts.adopted === true;
@@ -72,9 +74,12 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
   if (decision.action === "keep") reportKeptKey(ctx, old, decision.reason, facts);
   if (isAdopted) warnOfHolders(ctx, account.label, facts);
   if (decision.action !== "revoke") return decision;
-  if (!mayHaveLeaked(old, facts)) await requireAvailable(ctx, old);
+  if (!mayHaveLeaked(old, facts) && facts.forced !== true && facts.isGone !== true)
+    await requireAvailable(ctx, old);
   warnOfHolders(ctx, account.label, facts);
+  account.record.recordKey(key.name, { validity: "revokeStarted" });
   await access.send(permit);
+  account.record.recordKey(key.name, { validity: "revoked" });
   const wasWaiting = facts.listed === true || account.waitingKeys.includes(key);
   // If the call has waited for Pods, `settle` has already reported the revoke.
   if (wasWaiting && !facts.hasWaited)
@@ -87,8 +92,26 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
  * the next update too, so the store is asked before the update stops for them.
  */
 async function factsAboutKey(ctx: RunContext, old: OldKey, access: KeyAccess): Promise<GatheredFacts> {
-  const facts = await withRestarts(ctx, old, await gatherRevokeFacts(ctx, old, access.observed));
-  return decideRevoke(facts).action === "reject" ? { ...facts, isGone: await access.isGone?.() } : facts;
+  const gathered = await gatherRevokeFacts(ctx, old, access.observed);
+  try {
+    const facts = await withRestarts(ctx, old, gathered);
+    return decideRevoke(facts).action === "reject" ? { ...facts, isGone: await isGone(old, access) } : facts;
+  } catch (error) {
+    if (!isFailedRestart(error)) throw error;
+    // The user has asked to end the key whatever its Pods do. The Secret stays marked, so the restart is tried again.
+    if (gathered.forced === true || gathered.overlap === "cancelled") return gathered;
+    if (gathered.adopted === true) throw error;
+    if ((await isGone(old, access)) === true) return { ...gathered, isGone: true };
+    // Workloads are restarted only once the Secret has the new key, so ending the old one is an option.
+    const advice = `To revoke the old key now, although Pods use it, run \`pulumi up\` with ${waitVariable}=0.`;
+    throw new CosiError("RestartFailed", `${error.detail} ${advice}`, { cause: error });
+  }
+}
+
+async function isGone({ account, key }: OldKey, access: KeyAccess): Promise<boolean | undefined> {
+  const result = await access.isGone?.();
+  if (result === false) account.record.recordKey(key.name, { validity: "valid" });
+  return result;
 }
 
 function reportKeptKey(
@@ -161,11 +184,10 @@ async function withRestarts(ctx: RunContext, old: OldKey, facts: GatheredFacts):
  * Waits until the restarted workloads are available. If they fail with the new key, the user has to be able to go back,
  * so the old key is revoked only afterwards.
  */
-async function requireAvailable(ctx: RunContext, { method, account, key, successor, startedAt }: OldKey) {
+async function requireAvailable(ctx: RunContext, { method, account, successor, startedAt }: OldKey) {
   if (method !== "delete" || successor === undefined) return;
   const restart = await pendingRestartOf(ctx, account.record.secret, { precedesWorkloads: false });
-  const consequence = `The old account ${key.accountId} stays valid. `;
-  if (restart) await awaitRestart(ctx, restart, { rotation: successor.rotation, startedAt, consequence });
+  if (restart) await awaitRestart(ctx, restart, { rotation: successor.rotation, startedAt });
 }
 
 /** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */

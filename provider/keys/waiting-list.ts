@@ -125,6 +125,13 @@ async function predict<Key extends WaitingKey>(
 ) {
   const facts = await observe(ctx, account, successor, key);
   const isInOverlap = facts.overlap === "running";
+  // The error of another provider's resource, such as a denied Deployment, cannot say that a leaked key still works.
+  if (facts.cause === "trigger" && !isInOverlap && !account.waitingKeys.includes(key)) {
+    const suffix = maybeRevokedSuffix({ mayBeRevoked: isFromNotes });
+    ctx.log.info(
+      `The old key of access ${successor.label} ends last. If another resource fails, it remains valid${suffix}.`,
+    );
+  }
   // The delete of an earlier run may have revoked a key in the notes, so list that key only if a Pod is seen to hold it.
   if (isFromNotes && workloadsOf(facts, "staying") === "") return { facts };
   // If the Pods cannot be listed now, the delete may still find some. That delete can revoke a listed key, but it cannot

@@ -178,6 +178,8 @@ class Access {
 interface KeyRecord {
   /** This run has revoked it, as a state entry or as a waiting key. */
   readonly revokedAs?: "entry" | "waiting";
+  /** What an error can say about the key. `valid`: the store has confirmed that it has the account. */
+  readonly validity?: "valid" | "adopted" | "revokeStarted" | "revoked";
 }
 
 /** The Secret of an app component. */

@@ -1,3 +1,4 @@
+import { reportingOldKeys } from "../../keys/failed-rotation";
 import { notesIn } from "../../keys/key-notes";
 import { withReplacedEntries } from "../../keys/replaced-entries";
 import { warnOfCutOff } from "../../keys/cut-off";
@@ -50,21 +51,23 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
       return result;
     },
 
-    async create(inputs, history) {
-      await requireSecretTarget(ctx, history);
-      await requireRestorableSecret(ctx, history);
-      await requireRightsToRestart(ctx, ctx.accesses.at(history));
-      return store.write(undefined, inputs, history.options, () =>
-        inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
-      );
-    },
+    create: (inputs, history) =>
+      reportingOldKeys(ctx.accesses.at(history), async () => {
+        await requireSecretTarget(ctx, history);
+        await requireRestorableSecret(ctx, history);
+        await requireRightsToRestart(ctx, ctx.accesses.at(history));
+        return store.write(undefined, inputs, history.options, () =>
+          inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
+        );
+      }),
 
-    async update(_id, olds, news, history) {
-      await requireRightsToRestart(ctx, ctx.accesses.at(history));
-      return store.write(olds, news, history.options, () =>
-        revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
-      );
-    },
+    update: (_id, olds, news, history) =>
+      reportingOldKeys(ctx.accesses.at(history), async () => {
+        await requireRightsToRestart(ctx, ctx.accesses.at(history));
+        return store.write(olds, news, history.options, () =>
+          revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
+        );
+      }),
 
     async read(id, olds) {
       const result = await store.read(olds, () => read(ctx, id, olds));
@@ -72,9 +75,13 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     },
 
     async delete(_id, olds, step) {
-      const record = ctx.accesses.at(step.history);
-      await requireRightsToRestart(ctx, record);
-      await completingRestart(ctx, record, () => store.delete(olds, () => remove(ctx, olds, step)));
+      const deleteEntry = async () => {
+        const record = ctx.accesses.at(step.history);
+        await requireRightsToRestart(ctx, record);
+        await completingRestart(ctx, record, () => store.delete(olds, () => remove(ctx, olds, step)));
+      };
+      const entry = accountOf(ctx, olds);
+      await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
     },
   });
 }

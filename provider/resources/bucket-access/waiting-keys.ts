@@ -154,13 +154,14 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
 }
 
 /**
- * True if the store that the state records confirms that it lacks the account. Only the bundled drivers can answer. Any
- * other result, including a failed call, leaves the key counted as valid.
+ * Whether the store that the state records lacks the account. Only the bundled drivers can answer. Any other result,
+ * including a failed call, gives `undefined`.
  */
-export async function isAccountGone(ctx: RunContext, access: AccessOutputs): Promise<boolean> {
+export async function isAccountGone(ctx: RunContext, access: AccessOutputs): Promise<boolean | undefined> {
   const outer = storeScope.getStore();
   const { bucketId, accountId } = access;
-  if (outer?.expected === undefined || accountId === null || outer.returnedFrom !== undefined) return false;
+  if (outer?.expected === undefined || accountId === null || outer.returnedFrom !== undefined)
+    return undefined;
   const { owners, ownersAreComplete } = outer;
   const scope: StoreScope = {
     expected: { ...outer.expected, bucketId, accountId },
@@ -168,7 +169,10 @@ export async function isAccountGone(ctx: RunContext, access: AccessOutputs): Pro
     ownersAreComplete,
   };
   await tryStore(ctx, access, scope, "account");
-  return scope.presence === "missing" && scope.formerStore === undefined;
+  const { presence = "unproven", formerStore } = scope;
+  return presence === "unknown" || presence === "unproven" || formerStore !== undefined
+    ? undefined
+    : presence === "missing";
 }
 
 /**

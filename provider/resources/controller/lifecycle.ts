@@ -1,6 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/masking";
+import { reportingOldKeys } from "../../keys/failed-rotation";
 import type { KubernetesClient } from "../../kubernetes/client";
+import { deleteAdvice } from "../../kubernetes/delete-advice";
 import { fieldAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
@@ -84,20 +86,26 @@ export function controlledProvider(
       await warnOfCutOff(ctx, record, news.rotation);
       return result;
     },
-    async create(inputs, history) {
-      await requireRights(inputs, history);
-      return lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
-    },
-    async update(id, olds, news, history) {
-      await requireRights(news, history);
-      return { outs: await lifecycle.update(id, olds, news) };
-    },
+    create: (inputs, history) =>
+      reportingOldKeys(ctx.accesses.at(history), async () => {
+        await requireRights(inputs, history);
+        return lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+      }),
+    update: (id, olds, news, history) =>
+      reportingOldKeys(ctx.accesses.at(history), async () => {
+        await requireRights(news, history);
+        return { outs: await lifecycle.update(id, olds, news) };
+      }),
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
     async delete(_id, state, step) {
-      await requireRights(state, step.history);
-      await completingRestart(ctx, recordOf(ctx, model, state, step.history), () =>
-        lifecycle.delete(state, step),
-      );
+      const deleteEntry = async () => {
+        await requireRights(state, step.history);
+        await completingRestart(ctx, recordOf(ctx, model, state, step.history), () =>
+          lifecycle.delete(state, step),
+        );
+      };
+      const entry = accountOf(ctx, state);
+      await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
     },
   });
   return hosted(ctx, operations);
@@ -289,7 +297,7 @@ class Lifecycle {
       isGone: () =>
         observer.client.get(this.model.kind, { namespace: state.namespace, name: key.name }).then(
           (object) => object === undefined,
-          () => false,
+          () => undefined,
         ),
     });
   }
@@ -470,15 +478,13 @@ class Lifecycle {
       ) === true;
     for (const related of this.model.generated(desired)) {
       const deadline = Date.now() + garbageCollectionMs;
-      if (
-        (await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline)) ===
-        undefined
-      )
-        continue;
+      const found = await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline);
+      if (found === undefined) continue;
       throw new CosiError(
         "ForeignObject",
         `${describe(related.kind, related)} already exists, and the controller needs that name for ` +
-          `${describe(this.model.kind, desired.metadata)}. Choose another name or delete it.`,
+          `${describe(this.model.kind, desired.metadata)}. Choose another name, or ` +
+          deleteAdvice(related.kind, found, { kind: this.model.kind.kind, name: desired.metadata.name }),
       );
     }
   }

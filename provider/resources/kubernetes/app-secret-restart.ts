@@ -9,7 +9,7 @@ import {
   restartMark,
   warnOfUncheckedRestart,
 } from "../../keys/pending-restart";
-import { requireRestartRights } from "../../keys/restart";
+import { isFailedRestart, requireRestartRights } from "../../keys/restart";
 import { isRunning, listSecretUsers } from "../../keys/secret-users";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
@@ -79,7 +79,12 @@ export async function continueRestart(
   const mayWait = method !== "create" && !hasDependents && !hasOldKey;
   const restart = await readPendingRestart(client, content, { precedesWorkloads: !mayWait });
   const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
-  if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
+  try {
+    if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
+  } catch (error) {
+    // Failing here would hold back a fix of the workload, and a forced revoke. The old key's delete repeats the restart.
+    if (!(hasOldKey && isFailedRestart(error))) throw error;
+  }
   // A failed rotation has left the old access, which Pulumi deletes at the end of this update. That delete waits for
   // the restart, and needs the mark to know of it.
   if (hasOldKey) return;

@@ -1,6 +1,7 @@
 // The provider of an app component's Secret, such as that of an AppBucket or an AppDatabase. No Kubernetes object owns
 // this Secret, so annotations prove that it belongs to the stack.
 import { rememberCredentials } from "../../contracts/credentials/masking";
+import { reportingOldKeys } from "../../keys/failed-rotation";
 import { isAdopted } from "../../kubernetes/adoption";
 import { hasNewIdentifier } from "../../kubernetes/cluster-move";
 import {
@@ -20,6 +21,7 @@ import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProviderWithSteps, partialFailure } from "../../lifecycle/object-provider";
 import { stateFormatFor } from "../../pulumi/state-format";
+import type { AccessRecord } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { identifyChild } from "../../run/resource-id";
@@ -49,7 +51,7 @@ import {
 import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
-import { foreignSecretError, requireAdoptable } from "./foreign-secret";
+import { foreignSecretError, requireAdoptable, warnOfPossibleController } from "./foreign-secret";
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
 
@@ -120,9 +122,15 @@ export function createProvider(ctx: RunContext) {
     return { client, otherCluster };
   }
 
-  async function write(
+  function write(inputs: AppSecretInputs, history: SecretHistory, olds?: AppSecretOutputs) {
+    // After a rename, `inputs` has the stored URN, but the access is recorded under the URN in the program.
+    const access = ctx.accesses.at((history.inputs ?? inputs).resource);
+    return reportingOldKeys(access, () => writeAndRestart(inputs, access, olds));
+  }
+
+  async function writeAndRestart(
     inputs: AppSecretInputs,
-    history: SecretHistory,
+    access: AccessRecord,
     olds?: AppSecretOutputs,
   ): Promise<AppSecretOutputs> {
     rememberCredentials(ctx.log, inputs.data);
@@ -148,7 +156,10 @@ export function createProvider(ctx: RunContext) {
       live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
         const isForeign = !(await isOwnSecret(ctx, found, inputs, olds));
         if (isForeign && inputs.adoptSecret !== true) throw foreignSecretError(found);
-        if (isForeign) await requireAdoptable(ctx.state, found);
+        if (isForeign) {
+          await requireAdoptable(ctx.state, found);
+          warnOfPossibleController(ctx.log, found);
+        }
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
         if (!isShared(found, inputs)) return undefined;
         const record = isForeign
@@ -157,8 +168,6 @@ export function createProvider(ctx: RunContext) {
         if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
         return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
-      // After a rename, `inputs` has the stored URN, but the access is recorded under the URN in the program.
-      const access = ctx.accesses.at((history.inputs ?? inputs).resource);
       await continueRestart(ctx, client, content, live, olds === undefined ? "create" : "update", access);
       return outputsOf({ ...written, ...recordOf(live), drift: [] });
     } catch (error) {

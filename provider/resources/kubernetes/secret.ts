@@ -1,4 +1,5 @@
 import { rememberCredentials } from "../../contracts/credentials/masking";
+import { reportingOldKeys } from "../../keys/failed-rotation";
 import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
@@ -62,6 +63,12 @@ export function createProvider(ctx: RunContext) {
       const isRenamed = typeof olds.stack === "string" && olds.stack !== news.stack;
       return { ...plan, changes: plan.changes === true || isRenamed, deleteBeforeReplace: !isMoved };
     },
+
+    create: (inputs) =>
+      reportingOldKeys(ctx.accesses.accountIn(inputs)?.record, () => written.create(inputs)),
+
+    update: (id, olds, news) =>
+      reportingOldKeys(ctx.accesses.accountIn(news)?.record, () => written.update(id, olds, news)),
 
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);

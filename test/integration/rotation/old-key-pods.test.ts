@@ -635,7 +635,10 @@ describe("the Pods that use an old key [DATA-015]", function () {
     const list = mock.method(client, "list", () =>
       Promise.reject(new CosiError("KubernetesUnavailable", "down")),
     );
-    await assert.rejects(access.deleteReplaced(), errorWith("OldKeyHeld", "could not be listed"));
+    await assert.rejects(
+      access.deleteReplaced(),
+      errorWith("OldKeyHeld", "could not be listed", /only if Secret \S+ has the new key/),
+    );
     assertKept();
     list.mock.restore();
     await update({ trigger: 2 });

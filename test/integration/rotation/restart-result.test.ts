@@ -141,7 +141,8 @@ describe("the result of restartWorkloads [DATA-015]", () => {
   const rights = (waitSeconds = 60) => ({
     access: { parameters: { policy: "read" }, rotation: { waitSeconds } },
   });
-  const isDown = () => errorWith("WorkloadUnavailable", `Deployment ${namespace}/web (0/1)`, "waitSeconds");
+  const isDown = (oldKey = /old account \S+ stays valid\./) =>
+    errorWith("WorkloadUnavailable", `Deployment ${namespace}/web (0/1)`, "waitSeconds", oldKey);
 
   for (const [repair, apply] of Object.entries<() => unknown>({
     "becomes ready": () => report(true),
@@ -164,7 +165,7 @@ describe("the result of restartWorkloads [DATA-015]", () => {
   it("revokes a leaked key once no Pod holds it, and still fails", async () => {
     await deploy();
     const leak = { access: { rotation: { trigger: 1, waitSeconds: 2 } } };
-    await Promise.all([assert.rejects(up(leak), isDown()), recreatePod(false)]);
+    await Promise.all([assert.rejects(up(leak), isDown(/old account \S+ is revoked/)), recreatePod(false)]);
     assert.equal(driver.liveKeys().length, 1);
   });
 

@@ -8,6 +8,7 @@ import { ownAnnotations } from "../../../../provider/resources/kubernetes/adopte
 import { createProvider } from "../../../../provider/resources/kubernetes/app-secret";
 import { dynamicPrefix } from "../../../../provider/util/type-token";
 import { assertCode, errorWith } from "../../../support/errors";
+import { requireOwnerEntry } from "../../../support/faults/denying-policy";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../../support/run";
 import { cluster, newNamespace, type Cluster } from "../../../support/kubernetes/shared-cluster";
@@ -487,6 +488,60 @@ describe("the Secret of an AppBucket", function () {
         declareDriver(key, name);
         await remove(await created());
       }
+    });
+
+    for (const [controller, part, mark] of [
+      ["Argo CD", "labels", "argocd.argoproj.io/instance"],
+      ["Argo CD", "labels", "app.kubernetes.io/instance"],
+      ["Kyverno", "labels", "generate.kyverno.io/policy-name"],
+      ["kubernetes-replicator", "annotations", "replicator.v1.mittwald.de/replicated-at"],
+    ] as const) {
+      it(`adopts a Secret with ${mark}, and warns of ${controller}`, async () => {
+        await edit({ metadata: { [part]: { [mark]: "shop" } } });
+        assertCode((await printed(created)).join(), "SecretManaged", controller, mark, "old key");
+        assert.deepEqual(await liveData(), { ...original, ...ours });
+      });
+    }
+
+    describe("and a policy that requires metadata on every Secret", () => {
+      const entry = { owner: "web" };
+      const declared = { labels: entry, annotations: entry };
+      const enforce = (part?: "annotations") =>
+        requireOwnerEntry(kube.client, secretKind, { metadata: backup() }, part);
+      async function backupMetadata() {
+        const { metadata } =
+          (await kube.client.get(secretKind, backup())) ?? assert.fail("there is no backup");
+        return [metadata.labels, metadata.annotations?.["owner"]];
+      }
+
+      it("labels the backup only after a denial, and keeps the required label on removal", async () => {
+        const outputs = await created(declared);
+        assert.deepEqual(await backupMetadata(), [undefined, undefined]);
+        await enforce();
+        const updated = await secret.update(outputs, {
+          ...inputs,
+          ...declared,
+          data: { ...ours, OTHER: "later" },
+        });
+        assert.deepEqual(await backupMetadata(), [entry, undefined]);
+        await remove(updated);
+        assert.deepEqual([await liveData(), (await secrets()).length], [original, 1]);
+      });
+
+      it("asks for secretLabels, and creates the backup with them", async () => {
+        await edit({ metadata: { labels: entry } });
+        await enforce();
+        await assert.rejects(created(), errorWith("KubernetesRejected", backup().name, "secretLabels"));
+        assert.deepEqual(await liveData(), original);
+        await created(declared);
+        assert.deepEqual(await backupMetadata(), [entry, undefined]);
+      });
+
+      it("adds the annotations if the labels do not satisfy the policy", async () => {
+        await enforce("annotations");
+        await created(declared);
+        assert.deepEqual(await backupMetadata(), [entry, "web"]);
+      });
     });
 
     const argo = "argocd.argoproj.io/tracking-id";
