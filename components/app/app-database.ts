@@ -45,7 +45,7 @@ export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Adopts an existing database. It is never deleted.
+   * Adopts an existing database. It is never deleted. The bundled driver adopts only databases that it created.
    *
    * @default the driver creates a database
    */
