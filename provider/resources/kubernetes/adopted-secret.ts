@@ -415,23 +415,18 @@ async function writeBackup(
   const annotations = Object.fromEntries(
     Object.entries(declared.annotations ?? {}).filter(([key]) => !isPackageKey(key)),
   );
-  let denial = "";
-  for (const added of [{}, { labels }, { labels, annotations }]) {
+  for (const added of [{}, { labels }]) {
     try {
       await write(added);
       return;
     } catch (error) {
       if (!isDenial(error)) throw error;
-      denial = error.detail;
     }
   }
-  throw new RejectedError(
-    "KubernetesRejected",
-    `${denial} That Secret is the backup of adoptSecret. If the policy requires a label, add it to secretLabels.`,
-  );
+  await write({ labels, annotations });
 }
 
-function isDenial(error: unknown): error is KubernetesError {
+function isDenial(error: unknown): boolean {
   return error instanceof KubernetesError && isDenied(error.failure.detail);
 }
 

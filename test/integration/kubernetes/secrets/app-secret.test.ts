@@ -528,10 +528,10 @@ describe("the Secret of an AppBucket", function () {
         assert.deepEqual([await liveData(), (await secrets()).length], [original, 1]);
       });
 
-      it("asks for secretLabels, and creates the backup with them", async () => {
+      it("creates the backup with the labels", async () => {
         await edit({ metadata: { labels: entry } });
         await enforce();
-        await assert.rejects(created(), errorWith("KubernetesRejected", backup().name, "secretLabels"));
+        await assert.rejects(created(), errorWith("KubernetesRejected"));
         assert.deepEqual(await liveData(), original);
         await created(declared);
         assert.deepEqual(await backupMetadata(), [entry, undefined]);

@@ -793,7 +793,7 @@ describe("controller mode with a stand-in controller", function () {
     await accesses.check(first, version(2));
     await accesses.diff(first, version(2));
     const { outputs: second } = await accesses.create(version(2));
-    await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated"));
+    await assert.rejects(accesses.delete(first), errorWith("SecretNotRotated", "stays valid."));
     nextRun();
     await accesses.check(version(2), version(2));
     await accesses.diff(second, version(2));

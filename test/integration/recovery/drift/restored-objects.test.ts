@@ -37,14 +37,17 @@ for (const api of modelWorlds) {
         stringData: { key: "old" },
       });
       const live = () => client.get(secretKind, secret.metadata);
+      const { metadata } = secret;
       async function follow(message: string) {
+        // The Secrets of the 2020 models have no finalizer.
+        if (message.endsWith("delete it first.")) await client.delete(secretKind, metadata);
         for (const command of kubectlCommands(message)) await emulateKubectl(client, [secretKind], command);
         assert.equal(await live(), undefined, message);
       }
       return { stack: fixture.stack, secret, live, follow };
     }
 
-    it("an outdated Secret is recreated after the commands that the error prints", async () => {
+    it("an outdated Secret is recreated after it is deleted as the error advises", async () => {
       const { stack, secret, live, follow } = await withOutdatedSecret();
       await stack.refresh();
       const { message } = await stack.up();
