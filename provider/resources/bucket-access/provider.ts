@@ -13,7 +13,7 @@ import { identifyAccess } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
-import { requireSecretTarget } from "../secret-target";
+import { requireSameCluster, requireSecretTarget } from "../secret-target";
 import { keepSecretName } from "../restored-secret";
 import { classInputs } from "./class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
@@ -63,6 +63,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
 
     update: (_id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
+        await requireSameCluster(ctx, history, notesIn(olds)?.secrets[0]);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
         return store.write(olds, news, history.options, () =>
           revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
