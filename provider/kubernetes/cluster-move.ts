@@ -46,8 +46,9 @@ export function moveAdvice(clusterUid?: string): string {
     "Pods in the former cluster may use the keys. To stay there, set kubeconfig to that cluster on the components and in " +
     "install(), or correct the context. If you removed or reordered clusters in the program, keep their names with " +
     `install({ resourceName }). To move, or if the cluster was rebuilt, check the former cluster's Pods, ${confirm}` +
-    `and run \`pulumi up --refresh\`. In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
-    `In controller mode, the data stays behind, and the claims get new, empty buckets. ${replacedProviderAdvice}`
+    `and run \`pulumi up --refresh\`. Repeat that once if it fails on missing objects. ` +
+    `In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
+    `In controller mode, the data stays behind, and a claim needs protectData: false to get a new, empty bucket. ${replacedProviderAdvice}`
   );
 }
 

@@ -203,9 +203,9 @@ interface KubernetesCodes {
   KubernetesUnavailable: never;
   /** The API server rejected a request. Create the namespace, or fix the permission, admission policy, quota or field that the message names. */
   KubernetesRejected: never;
-  /** The kubeconfig points to a different cluster than the state records. Select the original cluster, or [confirm a rebuilt one](clusters.md#move-to-a-rebuilt-cluster) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. It is a warning if the clusters [cannot be compared](clusters.md#the-clusters-identity). */
+  /** The kubeconfig points to a different cluster than the state records. Stay in the original cluster with `kubeconfig`, or [confirm a move](clusters.md#stay-or-move-after-clusterchanged) with `clusterUid`: on an app component that has a `driver`, and otherwise in `install()`. It is a warning if the clusters [cannot be compared](clusters.md#the-clusters-identity). */
   ClusterChanged: never;
-  /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. Use only a provider, or set `kubeconfig`. For an existing component this is a warning. */
+  /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. An empty or missing `kubeconfig` or `context` has the same effect, also in a Driver. Use only a provider, or set `kubeconfig`. For an existing resource this is a warning. */
   AmbiguousCluster: never;
   /** Warning: the previewed update replaces a component's Kubernetes provider, which deletes its namespace and the volume claims in it. If the cluster is the same, restore the provider's settings and [apply a `clusterIdentifier`](clusters.md) first. */
   ProviderReplaced: never;
