@@ -84,6 +84,7 @@ describe("pulumi-cosi status after an edit of a class in direct mode, with a sim
         storageClassName: "keys",
         bucketName: "photos",
         additionalConfig,
+        allowedAdditionalConfig: Object.keys(additionalConfig),
         rotation,
       }),
     ]);
