@@ -631,11 +631,12 @@ function identity({ metadata: { uid = "", name, annotations } }: KubernetesObjec
 }
 
 function withSecrets(outputs: ControlledOutputs): ControlledOutputs {
-  const { kubernetes, credentials, endpoint } = outputs;
+  const { kubernetes, credentials, endpoint, __grantedRights: rights } = outputs;
   return {
     ...outputs,
     kubernetes: targetOutput(kubernetes),
     ...notesOutput(notesIn(outputs)),
+    ...(rights !== undefined && { __grantedRights: secretOutput(rights) }),
     ...(credentials && { credentials: secretOutput(credentials) }),
     ...(endpoint === undefined ? {} : { endpoint: addressOutput(endpoint) }),
   };

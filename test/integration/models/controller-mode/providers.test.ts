@@ -23,7 +23,7 @@ import { createProvider as claimProvider } from "../../../../provider/resources/
 import { classDigest } from "../../../../provider/resources/controller/class-digest";
 import { createProvider as obcProvider } from "../../../../provider/resources/controller/object-bucket-claim";
 import { createProvider as lookupProvider } from "../../../../provider/resources/kubernetes/lookup";
-import { isSecretOutput } from "../../../../provider/util/values";
+import { isSecretOutput, secretOutput } from "../../../../provider/util/values";
 import {
   startControllerEnvironment,
   type ControllerEnvironment,
@@ -483,6 +483,12 @@ describe("controller mode with a stand-in controller", function () {
     await accessClass({ accessMode: "rw" });
     state = (await accesses.read(state)).outputs;
     assert.equal(await preview(), false);
+  });
+
+  it("stores the rights of the class as a secret", async () => {
+    await create(claims, claim());
+    const { raw } = await accesses.create(access());
+    assert.deepEqual(raw["__grantedRights"], secretOutput("{}"));
   });
 
   it("rejects a missing class, another driver's class, a foreign Secret and a bound Bucket before writing", async () => {
