@@ -66,15 +66,6 @@ export const fixedSequences: Readonly<Record<string, string>> = {
 
 /** Sequences with failures and older states. They run on the fake stores and on the real ones, and must end alike. */
 export const recoverySequences: Readonly<Record<string, string>> = {
-  "an expiry that loses its filter, without protectData or a preview": `minio minio
-    staging add slot=a setting=expire-tmp unprotected app; staging up
-    staging set slot=a setting=expire-all; staging up skip-preview`,
-  "a claim's expiry that loses its filter while the store has other rules": `minio minio
-    staging add-claim slot=a setting=expire-tmp; staging up; staging admin-configure slot=a; staging refresh
-    staging set slot=a setting=expire-all; staging up refresh`,
-  "a revert in which an expiry loses its filter": `minio minio
-    staging add slot=a setting=expire-all; staging up; staging set slot=a setting=expire-tmp; staging up
-    staging revert-update`,
   "a lost key and a lost bucket that a refresh finds": `minio minio
     staging add slot=a app; staging up; staging admin-revoke slot=a; staging up refresh
     staging admin-delete slot=a; staging up refresh`,
@@ -234,6 +225,15 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "an expiry that loses its filter, without protectData or a preview": `minio minio
+    staging add slot=a setting=expire-tmp unprotected app; staging up
+    staging set slot=a setting=expire-all; staging up skip-preview`,
+  "a claim's expiry that loses its filter while the store has other rules": `minio minio
+    staging add-claim slot=a setting=expire-tmp; staging up; staging admin-configure slot=a; staging refresh
+    staging set slot=a setting=expire-all; staging up refresh`,
+  "a revert in which an expiry loses its filter": `minio minio
+    staging add slot=a setting=expire-all; staging up; staging set slot=a setting=expire-tmp; staging up
+    staging revert-update`,
   "--target for a resource that shares a bucket whose new name is skipped": `minio minio
     staging add slot=a; staging up; staging change-bucket slot=a bucket=logs
     staging share slot=c access=ro of=a; staging up-target slot=c`,
