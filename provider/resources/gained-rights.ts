@@ -38,6 +38,13 @@ export function replacedTerms(history: History<Terms>): Terms | undefined {
   return isNew(history) ? (history.plan?.olds ?? history.stored) : undefined;
 }
 
+/** For that delete: the program's inputs. With other rights, the new account has a history of its own. */
+export function forcedSuccessor(ctx: RunContext, { type, id }: History): Terms | undefined {
+  return ctx.steps
+    .all<Terms>(type)
+    .find((other) => other.id === id && isNew(other) && other.entry === undefined)?.inputs;
+}
+
 /** Warns of the rights that an account has beyond those of `before`. Unknown values are compared in the update. */
 export function warnOfGainedRights(
   ctx: RunContext,

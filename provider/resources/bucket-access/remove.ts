@@ -28,14 +28,14 @@ import { accountOf, lostKeyOf, oldCredentialDetector, sharesLogin, warnOfSharedL
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
 import { isAccountGone, narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
-import { replacedTerms, warnOfGainedRights } from "../gained-rights";
+import { forcedSuccessor, warnOfGainedRights } from "../gained-rights";
 
 /** Revokes the keys of a state entry that its successor does not keep, then releases its Kubernetes objects. */
 export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: AccessDelete): Promise<void> {
   maskParameters(ctx, outputs);
   maskGranted(ctx, outputs);
-  if (deletion.isForced && replacedTerms(deletion.history) === undefined)
-    warnOfGainedRights(ctx, outputs, deletion.history.inputs);
+  if (deletion.isForced || deletion.removal === "unknown")
+    warnOfGainedRights(ctx, outputs, forcedSuccessor(ctx, deletion.history));
   const planned = deleteCall(ctx, accountOf(ctx, outputs), deletion);
   const { record, credentials } = planned.account;
   await record.precondition?.();
