@@ -57,7 +57,7 @@ describe("the warning about gained rights", () => {
     });
     assert.equal(
       await key(secret("a/"), secret("b/")),
-      "access objects outside the former prefix; delete more objects",
+      "access objects outside the prefix; delete more objects",
     );
   });
 
