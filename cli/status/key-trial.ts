@@ -85,7 +85,7 @@ export class KeyTrials {
     const remaining = wait.end - Date.now();
     if (remaining <= 0) return wait.failure ?? timedOut;
     const signal = AbortSignal.timeout(remaining);
-    const result = await probeBucket(target, signal);
+    const result = await probeBucket(target, remaining);
     if (signal.aborted) wait.end = 0;
     if (result.outcome === "unreachable" || result.outcome === "inconclusive")
       return (wait.failure = signal.aborted ? timedOut : result);

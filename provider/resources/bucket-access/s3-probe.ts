@@ -39,13 +39,14 @@ export interface ProbeResult {
 const timeoutMilliseconds = 10_000;
 
 /** Lists at most one object, in a single request. HeadBucket would not do: its errors have no code. */
-export async function probeBucket(target: ProbeTarget, signal?: AbortSignal): Promise<ProbeResult> {
+export async function probeBucket(target: ProbeTarget, timeout = timeoutMilliseconds): Promise<ProbeResult> {
   // Loaded on demand, because most programs never probe.
   const { S3Client, ListObjectsV2Command, S3ServiceException } = await import("@aws-sdk/client-s3");
   const { endpoint, region, accessKeyId, secretAccessKey } = target;
   let client: InstanceType<typeof S3Client> | undefined;
   try {
-    const agent = await agentOptions(target);
+    // Only the agent's timeout closes a tunnel that a proxy never opens, which would keep the process running.
+    const agent = { ...(await agentOptions(target)), timeout };
     client = new S3Client({
       endpoint,
       region,
@@ -61,7 +62,7 @@ export async function probeBucket(target: ProbeTarget, signal?: AbortSignal): Pr
     signOnlyRequiredHeaders(client);
     const list = new ListObjectsV2Command({ Bucket: target.bucket, Prefix: target.prefix, MaxKeys: 1 });
     const { Name } = await client.send(list, {
-      abortSignal: signal ?? AbortSignal.timeout(timeoutMilliseconds),
+      abortSignal: AbortSignal.timeout(timeout),
     });
     // Status 200 alone proves nothing, because a proxy's login page has it too. A real listing names the bucket.
     return Name === undefined
