@@ -3,8 +3,7 @@ import { once } from "node:events";
 import { createServer, type AddressInfo } from "node:net";
 import * as pulumi from "@pulumi/pulumi";
 import { s3Variables } from "../../../../provider/driver/s3-settings";
-import { tryAdoptedKey } from "../../../../provider/resources/bucket-access/observation";
-import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
+import { runStatus } from "../../../support/cli/status";
 import { answers, alwaysOkDriver, paths, s3Secrets } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
@@ -129,24 +128,28 @@ describe("an access with an existing account", () => {
     assert.match(warnings.join(), /did not report the address/);
   });
 
-  it("is tried only at the Driver's address, and is unchecked if that does not respond", async () => {
-    let requests = 0;
+  it("is tried at the Driver's address, or else at its endpoint, and is unchecked if that does not respond", async () => {
+    const requests: string[] = [];
     const server = createServer((socket) => {
-      requests += 1;
-      socket.destroy();
+      socket.once("data", (request) => {
+        requests.push(String(request).split("/")[1] ?? "");
+        socket.destroy();
+      });
     });
     await once(server.listen(0, "127.0.0.1"), "listening");
     const address = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-    const { outputs } = await access.create(inputs({ defaultEndpoint: address }));
+    const { outputs } = await access.create(inputs({ defaultEndpoint: `${address}/state` }));
     async function tryWith(environment: object) {
       beginRun();
       const stored = { ...outputs, driver: { ...driverReference(driver.endpoint), environment } };
-      const result = await tryAdoptedKey(ctx, stored as unknown as AccessOutputs);
-      return [typeof result === "object" && result.isPermanent, requests];
+      const urn = "urn:pulumi:dev::shop::pulumi-nodejs:dynamic/cosi:BucketAccess::photos-rw";
+      const { code, out } = await runStatus([{ urn, outputs: stored }]);
+      assert.match(out, /Cannot check key:/);
+      return [code, ...requests.splice(0)];
     }
     try {
-      assert.deepEqual(await tryWith({}), [true, 0]);
-      assert.deepEqual(await tryWith({ [s3Variables.endpoint]: address }), [true, 1]);
+      assert.deepEqual(await tryWith({}), [0, "state"]);
+      assert.deepEqual(await tryWith({ [s3Variables.endpoint]: `${address}/driver` }), [0, "driver"]);
     } finally {
       server.close();
     }
