@@ -3,7 +3,7 @@
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
 import { isAdopted } from "../../kubernetes/adoption";
-import { hasNewIdentifier } from "../../kubernetes/cluster-move";
+import { hasNewIdentifier, hasNewSource, secretMoveAdvice, uncheckedMove } from "../../kubernetes/cluster-move";
 import {
   addedKeyIn,
   decoded,
@@ -138,6 +138,7 @@ export function createProvider(ctx: RunContext) {
     const expected = inputs.clusterUid ?? recorded ?? null;
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
+    if (olds !== undefined && client.clusterUid === null) warnOfUncheckedMove(olds, inputs);
     ctx.state.name ??= inputs.stack;
     if (olds === undefined && typeof inputs.kubernetes?.clusterUid !== "string")
       await requireStacksCluster(ctx, client, inputs.resource, inputs.kubernetes ?? {}, inputs.clusterUid);
@@ -181,6 +182,12 @@ export function createProvider(ctx: RunContext) {
     }
   }
 
+  /** With a class as the source, the stack's CRD resource warns. Only its target has the key `clusterUid`. */
+  function warnOfUncheckedMove(olds: AppSecretOutputs, news: AppSecretInputs): void {
+    if (news.kubernetes?.clusterUid === undefined && hasNewSource(olds.kubernetes, news.kubernetes))
+      ctx.log.warn("Secret", pathOf(olds), uncheckedMove(secretMoveAdvice()));
+  }
+
   return objectProviderWithSteps<AppSecretInputs, AppSecretOutputs>(ctx, {
     type: "Secret",
     identify: (secret) => identifyChild("app Secret", secret),
@@ -218,6 +225,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news) {
+      if (olds.clusterUid === null) warnOfUncheckedMove(olds, news);
       const replaces = identityChanges<AppSecretInputs>(olds, news, ["namespace", "name"]);
       const isChanged =
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
