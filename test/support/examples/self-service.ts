@@ -42,7 +42,9 @@ export class SelfService {
   /** The platform's stack, for the teams `shop` and `mail`. @param host - Where the driver reaches Garage. */
   async platform(config: Config, host = "127.0.0.1"): Promise<Stack> {
     const at = (url: string) => `http://${host}:${new URL(url).port}`;
-    const stack = await this.#stack("platform", this.api.plane.kubeconfig, {
+    // Pulumi passes configuration to a program in its environment. The leak check allows that for a variable's value.
+    const variables = { KUBECONFIG: this.api.plane.kubeconfig, UNUSED_TOKEN: this.garage.token };
+    const stack = await this.#stack("platform", variables, {
       teams: '["shop", "mail"]',
       endpoint: at(this.store.endpoint),
       adminEndpoint: at(this.garage.endpoint),
@@ -59,7 +61,7 @@ export class SelfService {
 
   /** A stack whose only credential is a token of the team's ServiceAccount. */
   async team(namespace: string, config: Config = {}): Promise<Stack> {
-    const stack = await this.#stack("team", await this.kubeconfigOf(namespace), { namespace, ...config });
+    const stack = await this.#stack("team", { KUBECONFIG: await this.kubeconfigOf(namespace) }, { namespace, ...config });
     stack.registerSecret("Garage's token", this.garage.token);
     return stack;
   }
@@ -79,8 +81,8 @@ export class SelfService {
     await Promise.all([this.store.stop(), this.api.plane.stop()]);
   }
 
-  async #stack(project: string, KUBECONFIG: string, config: Config): Promise<Stack> {
-    const stack = await Stack.create({ example: `self-service/${project}` }, { KUBECONFIG, ...quickProgram });
+  async #stack(project: string, variables: Config, config: Config): Promise<Stack> {
+    const stack = await Stack.create({ example: `self-service/${project}` }, { ...variables, ...quickProgram });
     this.#stacks.push(stack);
     if (!this.runsPods) stack.write(withoutNodes + fs.readFileSync(join(stack.folder, "index.ts"), "utf8"));
     const values = Object.entries(config).flatMap((entry) => ["--plaintext", entry.join("=")]);
