@@ -13,7 +13,7 @@ import type { Request } from "./traffic";
 
 const { env } = process;
 const bucket = env["BUCKET_NAME"] ?? "";
-const pod = env["POD_NAME"] ?? "";
+const pod = env["POD_NAME"] ?? env["HOSTNAME"] ?? "";
 const object = { Bucket: bucket, Key: `a/${pod}` };
 
 let key = env["AWS_ACCESS_KEY_ID"];
