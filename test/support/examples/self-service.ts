@@ -61,7 +61,11 @@ export class SelfService {
 
   /** A stack whose only credential is a token of the team's ServiceAccount. */
   async team(namespace: string, config: Config = {}): Promise<Stack> {
-    const stack = await this.#stack("team", { KUBECONFIG: await this.kubeconfigOf(namespace) }, { namespace, ...config });
+    const stack = await this.#stack(
+      "team",
+      { KUBECONFIG: await this.kubeconfigOf(namespace) },
+      { namespace, ...config },
+    );
     stack.registerSecret("Garage's token", this.garage.token);
     return stack;
   }
@@ -82,7 +86,10 @@ export class SelfService {
   }
 
   async #stack(project: string, variables: Config, config: Config): Promise<Stack> {
-    const stack = await Stack.create({ example: `self-service/${project}` }, { ...variables, ...quickProgram });
+    const stack = await Stack.create(
+      { example: `self-service/${project}` },
+      { ...variables, ...quickProgram },
+    );
     this.#stacks.push(stack);
     if (!this.runsPods) stack.write(withoutNodes + fs.readFileSync(join(stack.folder, "index.ts"), "utf8"));
     const values = Object.entries(config).flatMap((entry) => ["--plaintext", entry.join("=")]);
