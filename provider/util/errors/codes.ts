@@ -71,7 +71,7 @@ interface DriverCodes {
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
-  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name. Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
+  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name, or the name in one of its aliases. Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
   RetainedData: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
@@ -97,7 +97,7 @@ interface BucketCodes {
   BucketNameInUse: never;
   /** The driver already has a bucket of this name. Use another name, or adopt the bucket as the message describes. */
   BucketAlreadyExists: never;
-  /** The source of an existing `AppBucket` cannot change. Revert it. To migrate, declare a second `AppBucket` and copy the data. */
+  /** The source of an existing `AppBucket` cannot change. Revert it. To migrate, declare a second `AppBucket` and copy the data. If it has never received a bucket, remove it in one update, and add it again in the next. */
   SourceChanged: never;
   /** The source of the `AppBucket` cannot provide this input. Remove the input, or use a source that the message names. */
   UnsupportedBySource: never;
