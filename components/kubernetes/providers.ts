@@ -49,9 +49,18 @@ export function clusterProvider(
     context,
     ...(deleteUnreachable === undefined ? {} : { deleteUnreachable }),
     // Overrides the default even when undefined: the SDK would store this machine's KUBECONFIG in the state.
-    kubeconfig,
+    kubeconfig: withoutEmptySecret(kubeconfig),
     ...(needsUpsertOption() ? upsert : {}),
   }));
+}
+
+/** A secret without a value is sent as `null`, which the plugin takes for an empty kubeconfig instead of an unset one. */
+function withoutEmptySecret(kubeconfig: Cluster["kubeconfig"]): Cluster["kubeconfig"] {
+  if (!pulumi.Output.isInstance(kubeconfig)) return kubeconfig;
+  const given = pulumi.output(kubeconfig);
+  return pulumi
+    .unsecret(given)
+    .apply((value) => (typeof value === "string" ? given : pulumi.output(undefined)));
 }
 
 /** The dynamic providers replace an unset or empty setting with the stack's, so the custom resources must too. */

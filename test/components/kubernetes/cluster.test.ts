@@ -159,6 +159,23 @@ describe("the cluster of a component", () => {
     assert.deepEqual([plain(kubeconfig), holdsSecret(kubeconfig), context], [east, true, "test"]);
   });
 
+  it("leaves the kubeconfig of its custom resources unset if its provider has none", async () => {
+    pulumi.runtime.setAllConfig({});
+    const registered = await run(
+      () =>
+        new cosi.objectstorage.BucketClass(
+          "gold",
+          { driver: newDriver() },
+          withProvider({ kubeconfig: "", context: "blue" }),
+        ),
+    );
+    const { inputs } = only(
+      registered.filter(({ name }) => name === "objectstorage"),
+      "kubernetes",
+    );
+    assert.deepEqual([inputs["kubeconfig"], inputs["context"]], [undefined, "blue"]);
+  });
+
   it("ignores the stack's settings if the provider has only a context", () =>
     withEnvironment({ KUBECONFIG: "" }, async () => {
       const registered = await run(() => newBucket({}, withProvider({ context: "blue" })));
