@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { driverEnvironment, type LocalStore } from "../../../../tools/local/store-access";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
 import { adminClient, s3Client } from "../../../../tools/local/stores/clients";
-import { secretNameParameter, secretNamespaceParameter } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
+import {
+  secretNameParameter,
+  secretNamespaceParameter,
+} from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
 import { startFaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { assertCode } from "../../../support/errors";
 import type { Declaration, Executor } from "../../../support/sequences/executors/executor";
@@ -26,14 +29,23 @@ describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]
   });
 
   const driver = { $resource: "store" };
-  const july = (type: string, name: string, args: object) => ({ type: `cosi20200708.${type}`, name, id: type, args });
+  const july = (type: string, name: string, args: object) => ({
+    type: `cosi20200708.${type}`,
+    name,
+    id: type,
+    args,
+  });
   const bucketsIn = async (store: LocalStore, prefix: string) =>
     (await administratorOf(store).buckets()).filter((name) => name.startsWith(prefix));
 
   /** Deploys a program to the home store. @returns A function that destroys it in some store. */
   async function deploy(name: string, resources: Declaration[]) {
     const stack = await executor.createStack(name);
-    const args = { command: ["cosi-driver-s3"], contract: "cosi-2020-07", driverName: "staging-other/s3.pulumi-cosi.dev" };
+    const args = {
+      command: ["cosi-driver-s3"],
+      contract: "cosi-2020-07",
+      driverName: "staging-other/s3.pulumi-cosi.dev",
+    };
     const program = [{ type: "Driver", name: "store", args }, ...resources];
     const run = async (command: "up" | "destroy", store: LocalStore, expected = "succeeded", shell = {}) => {
       const variables = { ...driverEnvironment(store), ...cluster.variables, ...shell };
@@ -48,8 +60,19 @@ describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]
   function deployOwner(name: string, parameters = {}) {
     const additionalPermittedNamespaces = [{ name: "staging" }];
     return deploy("production", [
-      july("BucketClass", name, { driver, protocol: "s3", releasePolicy: "Delete", additionalPermittedNamespaces, parameters }),
-      july("BucketRequest", name, { namespace: "production", protocol: "s3", bucketClass: { $resource: "BucketClass" }, bucketPrefix: name }),
+      july("BucketClass", name, {
+        driver,
+        protocol: "s3",
+        releasePolicy: "Delete",
+        additionalPermittedNamespaces,
+        parameters,
+      }),
+      july("BucketRequest", name, {
+        namespace: "production",
+        protocol: "s3",
+        bucketClass: { $resource: "BucketClass" },
+        bucketPrefix: name,
+      }),
     ]);
   }
 
@@ -58,7 +81,11 @@ describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]
     const destroyOwner = await deployOwner(name);
     const destroyGuest = await deploy("staging", [
       july("BucketAccessClass", name, { driver, protocol: "s3", policyActions: { allow: ["read"] } }),
-      july("BucketRequest", name, { namespace: "staging", protocol: "s3", bucketInstanceName: `bucket-${name}-production` }),
+      july("BucketRequest", name, {
+        namespace: "staging",
+        protocol: "s3",
+        bucketInstanceName: `bucket-${name}-production`,
+      }),
       july("BucketAccessRequest", name, {
         namespace: "staging",
         bucketRequest: { $resource: "BucketRequest" },
@@ -113,9 +140,15 @@ describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]
   });
 
   it("deletes no copy with the keys that a class supplies", async () => {
-    const keysOf = (store: LocalStore) => ({ AccessKeyId: store.accessKeyId, SecretKey: store.secretAccessKey });
+    const keysOf = (store: LocalStore) => ({
+      AccessKeyId: store.accessKeyId,
+      SecretKey: store.secretAccessKey,
+    });
     await cluster.createSecret("production", "admin", keysOf(home));
-    const destroy = await deployOwner("keyed", { [secretNameParameter]: "admin", [secretNamespaceParameter]: "production" });
+    const destroy = await deployOwner("keyed", {
+      [secretNameParameter]: "admin",
+      [secretNamespaceParameter]: "production",
+    });
     await copyBucket("keyed");
     await cluster.editSecret("production", "admin", keysOf(other));
     const output = await destroy(other);
