@@ -18,11 +18,12 @@
  * @packageDocumentation
  */
 export * from "./components/app";
+// The reference describes a shared type in the first namespace that exports it.
+export * as objectstorage from "./components/objectstorage";
+export * as deployment from "./components/deployment";
+export * as objectbucket from "./components/objectbucket";
 /** @group Frozen models */
 export * as cosi20200227 from "./components/cosi20200227";
 /** @group Frozen models */
 export * as cosi20200708 from "./components/cosi20200708";
-export * as deployment from "./components/deployment";
-export * as objectbucket from "./components/objectbucket";
-export * as objectstorage from "./components/objectstorage";
 export * from "./core";

@@ -24,6 +24,12 @@ describe("the reference", () => {
     fs.rmSync(generated, { recursive: true, force: true });
   });
 
+  it("describes no input of a current model on the page of a frozen one", () => {
+    for (const [file, text] of textsOf(path.join(root, "docs", "reference"))) {
+      if (!file.includes("cosi2020")) assert.deepEqual(text.match(/cosi2020\d+\.md#[\w-]+/g), null, file);
+    }
+  });
+
   it("matches the current TSDoc; `npm run docs` regenerates it", async function () {
     this.timeout(600_000);
     const typedoc = path.join(root, "node_modules", "typedoc", "bin", "typedoc");
