@@ -3,7 +3,12 @@
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
 import { isAdopted } from "../../kubernetes/adoption";
-import { hasNewIdentifier, hasNewSource, secretMoveAdvice, uncheckedMove } from "../../kubernetes/cluster-move";
+import {
+  hasNewIdentifier,
+  hasNewSource,
+  secretMoveAdvice,
+  uncheckedMove,
+} from "../../kubernetes/cluster-move";
 import {
   addedKeyIn,
   decoded,
