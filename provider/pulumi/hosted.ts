@@ -11,7 +11,7 @@ import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { warnOfDeletedNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
-import { readRecord, readString, withoutNulls } from "../util/values";
+import { plainProperties, readRecord, readString, sameValue, withoutNulls } from "../util/values";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
 import { replacesOnChangesInput, showingChanges } from "./shown-changes";
@@ -120,10 +120,14 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const recorded = given && readState(given);
         ctx.identity.recordState(recorded);
         const { props, inputs, ...result } = await provider.read(id, recorded);
+        const outputs = props && storeOutputs(withStoredFormat(props, recorded));
+        // Without inputs, the engine keeps the stored ones. Inputs that are rebuilt from outputs differ from the
+        // program's in their defaults, and the next update would write a checkpoint to restore each resource's.
+        const keepsInputs = inputs === undefined || isSameState(given, outputs);
         return {
           ...result,
-          ...(props === undefined ? {} : { props: storeOutputs(withStoredFormat(props, recorded)) }),
-          ...(inputs === undefined ? {} : { inputs: storeInputs(inputs) }),
+          ...(outputs === undefined ? {} : { props: outputs }),
+          ...(keepsInputs ? {} : { inputs: storeInputs(inputs) }),
         };
       }).catch((error: unknown) => {
         // A refresh precedes the program, which may confirm the new cluster. If it does not, the CRD resource stops the update.
@@ -141,6 +145,17 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
 
 function readState<State extends object>(state: State): State {
   return requireKnownFormat(decodeState(state));
+}
+
+/** True if a refresh by Pulumi's host has changed no output. The plugin passes decoded properties, and needs inputs. */
+function isSameState(before: object | undefined, after: object | undefined): boolean {
+  const valuesOf = (state: object) => decodeState(plainProperties({ ...state, __provider: null }));
+  return (
+    before !== undefined &&
+    after !== undefined &&
+    hasHidden(before) &&
+    sameValue(valuesOf(before), valuesOf(after))
+  );
 }
 
 type Encoder = <Properties extends object>(properties: Properties) => Properties;

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { withoutNewAnchors } from "./anchors";
+import { changedInputs } from "./changed-inputs";
 import { Checkout } from "./checkout";
 import { extentOf } from "./extent";
 import { Fixtures } from "./fixtures";
@@ -58,6 +59,8 @@ function describePluginStack(fixtures: Fixtures, whole: boolean): void {
           recorded,
         );
         await sandbox.refresh();
+        if (!fixtures.isBefore("0.8.0"))
+          assert.deepEqual(changedInputs(state, await sandbox.exportState()), []);
         assert.deepEqual(await sandbox.preview(), []);
         await sandbox.stack.destroy();
         assert.deepEqual(await sandbox.inventory(), fixture.expected.afterDestroy);

@@ -5,6 +5,7 @@ import { accessesIn } from "../../support/cli/status";
 import { runProgram } from "../../support/packaging/installed-package";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { withoutNewAnchors } from "./anchors";
+import { changedInputs } from "./changed-inputs";
 import { Checkout } from "./checkout";
 import { extentOf, type Extent } from "./extent";
 import { Fixtures, type StackName } from "./fixtures";
@@ -98,10 +99,14 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
     }
 
     if (extent === "whole") {
-      it("refreshes without losing a stored value, exposing a secret or finding drift", async () => {
+      it("refreshes without losing a stored value, exposing a secret, changing an input or finding drift", async () => {
         const objects = await sandbox.cluster.capture();
         await sandbox.refresh();
-        const refreshed = new Set(storedValues(await sandbox.exportState()));
+        const state = await sandbox.exportState();
+        // A refresh migrates the state of older releases.
+        if (name !== "interrupted" && !fixtures.isBefore("0.8.0"))
+          assert.deepEqual(changedInputs(sandbox.stateOf(fixture), state), []);
+        const refreshed = new Set(storedValues(state));
         assert.deepEqual(
           storedValues(sandbox.stateOf(fixture)).filter((value) => !refreshed.has(value)),
           [],
