@@ -18,7 +18,7 @@ import {
   type ObservedPolicy,
 } from "../../deletion/decision";
 import { CosiError, withCode } from "../../util/errors";
-import { isAppBucketUrn } from "../../util/type-token";
+import { isAppAccessUrn, isAppBucketUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { warnOfEditedClass } from "./class-drift";
@@ -197,7 +197,8 @@ export async function diff(
   if (rotates) {
     const replaced = { account, name: account.name, accountId: olds.accountId ?? null, adopted: false };
     account.record.expect({ replaced });
-    if (olds.generation === 0) {
+    // The workloads of an app component have never used the controller's Secret.
+    if (olds.generation === 0 && !isAppBucketUrn(news.resource) && !isAppAccessUrn(news.resource)) {
       ctx.log.warn(
         model.kind.kind,
         pathOf(olds),

@@ -134,7 +134,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     await garageCall(env.garage, `DeleteKey?id=${(await keyIn("shop")).accessKeyId}`);
     const dead = await status();
     await shop.succeed(["config", "set", "trigger", "2"]);
-    await shop.up();
+    assert.doesNotMatch(await shop.up(), /deletes the controller's Secret/);
     await assertReadsPhoto("shop");
     const replaced = await status();
     assert.deepEqual([dead.code, replaced.code], [1, 0], dead.text + replaced.text);
