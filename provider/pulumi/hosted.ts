@@ -149,7 +149,7 @@ function readState<State extends object>(state: State): State {
 
 /** True if a refresh by Pulumi's host has changed no output. The plugin passes decoded properties, and needs inputs. */
 function isSameState(before: object | undefined, after: object | undefined): boolean {
-  const valuesOf = (state: object) => decodeState(plainProperties({ ...state, __provider: null }));
+  const valuesOf = (state: object) => plainProperties({ ...state, __provider: null });
   return (
     before !== undefined &&
     after !== undefined &&

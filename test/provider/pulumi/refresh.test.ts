@@ -44,7 +44,8 @@ describe("a refresh of a resource that stores a target", () => {
 
   /** Compares the state with the read result, as the engine does. @returns The state with its secret wrappers. */
   const refreshed = async ({ inputs, outputs }: State): Promise<State> => {
-    const read = await provider.read("gold", wire(outputs) as never);
+    // Only a refresh that changes an output writes the inputs again.
+    const read = await provider.read("gold", wire({ ...outputs, obsolete: true }) as never);
     assert.ok(isRecord(read.props) && isRecord(read.inputs));
     assert.deepEqual(await resource.diff(wire(read.props), wire(inputs)), { changes: false, replaces: [] });
     return { inputs: read.inputs, outputs: read.props };
@@ -59,6 +60,11 @@ describe("a refresh of a resource that stores a target", () => {
     ["the path of a kubeconfig", path],
     ["the text of a kubeconfig", pulumi.secret(text)],
   ] as const) {
+    it(`leaves the stored inputs if no output changes: ${what}`, async () => {
+      const { outputs } = await create(await program(kubeconfig));
+      assert.deepEqual(wire(await provider.read("gold", outputs as never)), { id: "gold", props: outputs });
+    });
+
     it(`shows no diff when repeated, nor does the next preview: ${what}`, async () => {
       const news = await program(kubeconfig);
       let state = await create(news);
