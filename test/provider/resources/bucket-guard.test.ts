@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { permitDeletion } from "../../../provider/deletion/decision";
 import { createBucket, deleteBucket } from "../../../provider/resources/bucket/calls";
 import {
   checked,
@@ -61,7 +62,11 @@ describe("the store and owner that a resource records, on fake stores", () => {
           Promise.resolve({ outs: outputsOf(checked(ctx, news), olds) }),
         ),
       delete: (_id: string, olds: BucketOutputs) =>
-        bucketGuard(ctx).delete(olds, () => deleteBucket(ctx, olds, { bucketId: olds.name })),
+        bucketGuard(ctx).delete(olds, () =>
+          deleteBucket(permitDeletion({ state: "Delete" }, "same").permit ?? assert.fail(), ctx, olds, {
+            bucketId: olds.name,
+          }),
+        ),
     });
     const inStack = (stackId: string, name = "photos"): Properties => ({
       ...photos(),
