@@ -143,7 +143,7 @@ export function createProvider(ctx: RunContext) {
     const expected = inputs.clusterUid ?? recorded ?? null;
     const { client, otherCluster } = await connect(inputs, expected);
     if (otherCluster !== undefined) throw otherCluster;
-    if (olds !== undefined && client.clusterUid === null) warnOfUncheckedMove(olds, inputs);
+    if (client.clusterUid === null) warnOfUncheckedMove(olds, inputs);
     ctx.state.name ??= inputs.stack;
     if (olds === undefined && typeof inputs.kubernetes?.clusterUid !== "string")
       await requireStacksCluster(ctx, client, inputs.resource, inputs.kubernetes ?? {}, inputs.clusterUid);
@@ -188,8 +188,8 @@ export function createProvider(ctx: RunContext) {
   }
 
   /** With a class as the source, the stack's CRD resource warns. Only its target has the key `clusterUid`. */
-  function warnOfUncheckedMove(olds: AppSecretOutputs, news: AppSecretInputs): void {
-    if (news.kubernetes?.clusterUid === undefined && hasNewSource(olds.kubernetes, news.kubernetes))
+  function warnOfUncheckedMove(olds: AppSecretOutputs | undefined, news: AppSecretInputs): void {
+    if (olds && news.kubernetes?.clusterUid === undefined && hasNewSource(olds.kubernetes, news.kubernetes))
       ctx.log.warn("Secret", pathOf(olds), uncheckedMove(secretMoveAdvice()));
   }
 
