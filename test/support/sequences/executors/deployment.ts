@@ -93,8 +93,11 @@ export class Deployment {
   async #serve(program: ProgramRun, plan: (registration: Registration) => Promise<Step>): Promise<void> {
     this.#renamed = program.renamed;
     const steps: Step[] = [];
-    for (let idleTurns = 0; !program.hasFinished; idleTurns += 1) {
-      if (idleTurns > 100) throw new Error("The program waits for something other than the engine.");
+    for (let idleTurns = 0, idleSince = 0; !program.hasFinished; idleTurns += 1) {
+      // Reading a kubeconfig can take any number of turns.
+      if (idleTurns <= 100) idleSince = process.uptime();
+      if (process.uptime() - idleSince > 30)
+        throw new Error("The program waits for something other than the engine.");
       const registration = await program.next();
       if (registration !== undefined || steps.length > 0) idleTurns = 0;
       if (registration === undefined) await steps.shift()?.();
