@@ -73,8 +73,8 @@ function validityOf(record: AccessRecord, key: WaitingKey): string {
 /** Keeps the error's class and partial state. Concurrent calls can share one error, so it is not changed. */
 function withSentences(error: Error, text: string): Error {
   const [first = "", ...rest] = error.message.split("\n");
-  // Pulumi's progress display shows only the first line. But a line that ends in a command must stay as it is.
-  const lines = first.endsWith(".") ? [`${first} ${text}`, ...rest] : [first, ...rest, text];
+  // Pulumi's progress display shows only the first line. But a line that ends in a command or a variable must stay as it is.
+  const lines = / [^\s=]+\.$/.test(first) ? [`${first} ${text}`, ...rest] : [first, ...rest, text];
   const message = lines.join("\n");
   return Object.create(error, {
     message: { value: message },
