@@ -41,14 +41,6 @@ for (const [name, provider] of Object.entries(providers)) {
   new k8s.core.v1.ConfigMap(name, { metadata: { namespace: "forms", name } }, { provider });
   new cosi.AppBucket(name, { namespace: "forms", driver }, { provider });
 }
-// A claim inherits a provider that has no kubeconfig.
-const parent = new pulumi.ComponentResource("test:index:Team", "team", {}, { providers: [providers.context] });
-new k8s.core.v1.ConfigMap("inherited", { metadata: { namespace: "forms", name: "inherited" } }, { parent });
-const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
-const bucketClass = new BucketClass("forms", { driver }, { parent });
-const bucketAccessClass = new BucketAccessClass("forms", { driver, authenticationType: "Key" }, { parent });
-const bucketClaim = new BucketClaim("inherited", { namespace: "forms", bucketClass, protocols: ["S3"] }, { parent });
-new BucketAccess("inherited", { namespace: "forms", bucketClaim, bucketAccessClass, credentialsSecretName: "inherited" }, { parent });
 `;
 
 describe("a Kubernetes provider for another cluster than the shell's", function () {
@@ -95,7 +87,7 @@ describe("a Kubernetes provider for another cluster than the shell's", function 
       const hasBucket = (await administratorOf(store).buckets()).includes("served");
       return [...lists.map((list) => list.map(({ metadata }) => metadata.name).sort()), hasBucket];
     };
-    const all = [...Object.keys(forms), "inherited"].sort();
+    const all = Object.keys(forms).sort();
     assert.deepEqual(await contentsOf(west), [all, all, true]);
     assert.deepEqual(await contentsOf(east), [[], [], false]);
   });

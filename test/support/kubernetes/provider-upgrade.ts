@@ -239,6 +239,14 @@ export function upgradesWithProvider(
       assert.doesNotMatch(await unchangedBy(() => up(program)), /ClusterChanged|replace/);
     });
 
+    if (hasPlugin) {
+      it("inherits a provider without a kubeconfig in a new stack", async () => {
+        const ofShell = 'const ofShell = new k8s.Provider("shell", { kubeconfig: "" });';
+        await up(outside() + ofShell + claim({}, inTeam.replace("[provider]", "[ofShell]")));
+        await assertWorks(await east.key(namespace, "files"));
+      });
+    }
+
     it("stops in another cluster, and keeps its key", async () => {
       // With only the provider, the release failed on the first custom resource.
       await release(outside() + claim({ kubeconfig: east.file }));
