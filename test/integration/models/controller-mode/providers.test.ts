@@ -223,7 +223,7 @@ describe("controller mode with a stand-in controller", function () {
 
   it("explains a timeout and continues in the next update [OS1-085]", async () => {
     await env.controller.setBehavior("failing");
-    const error = await timeoutWith(/"bucketReady":false.*FailedCreateBucket/s, () =>
+    const error = await timeoutWith(/"bucketReady":false.*FailedCreateBucket.*sidecar/s, () =>
       claims.create(claim(brief)),
     );
     assertCode(
