@@ -8,15 +8,17 @@ const timeoutMilliseconds = 2_000;
 
 const warningPrefix = "warning: ";
 
+// Not a field: each instance slows every later promise of the process.
+const resource = new AsyncLocalStorage<string>();
+
 /** Sends log lines to the engine, which shows them under their resource. */
 export class EngineLog {
-  readonly #resource = new AsyncLocalStorage<string>();
   readonly #pending = new Set<Promise<void>>();
   #client: EngineClient | undefined;
 
   /** Attributes the lines that `call` logs to a resource, and flushes them before it returns. */
   during<Result>(urn: string, call: () => Promise<Result>): Promise<Result> {
-    return this.#resource.run(urn, async () => {
+    return resource.run(urn, async () => {
       try {
         return await call();
       } finally {
@@ -37,7 +39,7 @@ export class EngineLog {
     const request = new LogRequest()
       .setSeverity(isWarning ? LogSeverity.WARNING : LogSeverity.INFO)
       .setMessage(isWarning ? line.slice(warningPrefix.length) : line)
-      .setUrn(this.#resource.getStore() ?? "");
+      .setUrn(resource.getStore() ?? "");
     const sending = this.#send(this.#client, request).finally(() => this.#pending.delete(sending));
     this.#pending.add(sending);
   };

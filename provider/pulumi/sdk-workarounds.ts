@@ -474,7 +474,7 @@ export async function serializeOutputs(
 
 /** Runs the constructors of one program's components. Create one per process. */
 export class ComponentRuntime {
-  readonly #call = new AsyncLocalStorage<(error: unknown) => void>();
+  static readonly #call = new AsyncLocalStorage<(error: unknown) => void>();
   /** The calls that have not succeeded. */
   readonly #unfinished = new Set<(error: unknown) => void>();
   #shared: Promise<Store> | undefined;
@@ -485,7 +485,7 @@ export class ComponentRuntime {
       // The engine is shutting down, and has reported why.
       if (error instanceof Error && isGrpcError(error)) return;
       if (this.#unfinished.size === 0) throw error;
-      const own = this.#call.getStore();
+      const own = ComponentRuntime.#call.getStore();
       for (const fail of own !== undefined && this.#unfinished.has(own) ? [own] : this.#unfinished)
         fail(error);
     });
@@ -518,7 +518,7 @@ export class ComponentRuntime {
         return result;
       };
       this.#unfinished.add(fail);
-      this.#call.run(fail, () => {
+      ComponentRuntime.#call.run(fail, () => {
         sdk().withLocalStorage(register).then(resolve, fail);
       });
     });

@@ -38,6 +38,8 @@ function kindOf(file: string, graph: ImportGraph): Kind {
   if (tier === "test:unit") return "unit";
   // These take minutes each, so an interrupted run loses less if each has its own process.
   if (tier === "test:full") return "pulumi";
+  // These create millions of promises, which every AsyncLocalStorage of an earlier file would slow.
+  if (/^test\/integration\/sequences\/(fakes|generated)\.test\.ts$/.test(file)) return "pulumi";
   const loaded = closureOf(file, (each) => graph.get(each));
   // Many of these load the helpers for Pulumi without running it.
   if (loaded.has("test/support/kubernetes/shared-cluster.ts")) return "sharedServer";
