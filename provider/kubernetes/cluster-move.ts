@@ -46,7 +46,7 @@ export function moveAdvice(clusterUid?: string): string {
     "Pods in the former cluster may use the keys. To stay there, set kubeconfig to that cluster on the components and in " +
     "install(), or correct the context. If you removed or reordered clusters in the program, keep their names with " +
     `install({ resourceName }). To move, or if the cluster was rebuilt, check the former cluster's Pods, ${confirm}` +
-    `and run \`pulumi up --refresh\`. Repeat that once if it fails on missing objects. ` +
+    `and run \`pulumi up --refresh\`. If that fails on missing objects, repeat it with \`--parallel 1\`. ` +
     `In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
     `In controller mode, the data stays behind, and a claim needs protectData: false to get a new, empty bucket. ${replacedProviderAdvice}`
   );
@@ -100,7 +100,8 @@ export function isMoved(
 
 /**
  * Confirmed moves, as the CRD resource records them. `read` and `delete` receive only their own state, which names the
- * former cluster until the resource is updated. An account that is revoked during a move is never updated.
+ * former cluster until the resource is updated. An account that is revoked during a move is never updated. Only a serial
+ * refresh is sure to read the CRD resource first.
  */
 export class ClusterMoves {
   readonly #targets = new Map<string, KubernetesTarget>();

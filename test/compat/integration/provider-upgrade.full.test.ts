@@ -29,12 +29,13 @@ describe("a stack of release 0.8.0 whose provider has a kubeconfig object", func
     async () => {
       const stack = await Stack.create({ source: "" }, quickProgram);
       stops.unshift(() => stack.remove());
-      return async ({ start, body, variables, isReleased, refresh }) => {
+      return async ({ start, body, variables, isReleased, refresh, isSerial }) => {
         const link = path.join(stack.folder, "node_modules");
         fs.unlinkSync(link);
         fs.symlinkSync(path.join((isReleased ? release : Checkout.current).root, "node_modules"), link);
         stack.write(start + body);
         const flags = [...(isReleased ? ["--skip-preview"] : []), ...(refresh ? ["--refresh"] : [])];
+        if (isSerial) flags.push("--parallel", "1");
         const { code, text } = await stack.run(["up", "--yes", ...flags], variables);
         return { hasFailed: code !== 0, output: text };
       };

@@ -15,6 +15,8 @@ export interface Update {
   readonly variables: Record<string, string>;
   readonly isReleased?: boolean;
   readonly refresh?: boolean;
+  /** `--parallel 1`. The simulated engine is always serial. */
+  readonly isSerial?: boolean;
 }
 
 type Run = (update: Update) => Promise<{ hasFailed: boolean; output: string }>;
@@ -86,7 +88,7 @@ export function upgradesWithProvider(
   }
   const release = (body: string) => up(body, { isReleased: true });
   async function refreshAsAdvised(body: string): Promise<void> {
-    if ((await attempt(body, { refresh: true })).hasFailed) await up(body, { refresh: true });
+    if ((await attempt(body, { refresh: true })).hasFailed) await up(body, { refresh: true, isSerial: true });
   }
   const outside = () => driverOf({ endpoint: east.store.endpoint, credentialsFromEnv: "STORE" });
   const contentsOf = async ({ client, store }: Site) => ({
@@ -240,9 +242,19 @@ export function upgradesWithProvider(
     });
 
     if (hasPlugin) {
+      const ofShell = 'const ofShell = new k8s.Provider("shell", { kubeconfig: "" });';
+      const inherits = () => outside() + ofShell + claim({}, inTeam.replace("[provider]", "[ofShell]"));
+
       it("inherits a provider without a kubeconfig in a new stack", async () => {
-        const ofShell = 'const ofShell = new k8s.Provider("shell", { kubeconfig: "" });';
-        await up(outside() + ofShell + claim({}, inTeam.replace("[provider]", "[ofShell]")));
+        await up(inherits());
+        await assertWorks(await east.key(namespace, "files"));
+      });
+
+      it("finishes a claim on which the release failed, because its provider had no kubeconfig", async () => {
+        assert.match((await attempt(inherits(), { isReleased: true })).output, /cluster is unreachable/);
+        // The first update can still use the settings that the release has stored for its own provider.
+        await attempt(inherits());
+        await up(inherits());
         await assertWorks(await east.key(namespace, "files"));
       });
     }
