@@ -26,6 +26,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const sandbox = await startSandbox(release, "complete");
     await createClasses(release, sandbox, { platform: "Delete" }, "platform");
     await createExistingResources(sandbox);
+    await sandbox.stack.up({ UPDATE: "1" });
     await sandbox.stack.up();
     fixtures.write("complete", await recordStack(release, sandbox));
   },
@@ -41,7 +42,13 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
 
   async apps(release, fixtures) {
     const sandbox = await startSandbox(release, "apps", "minio");
-    await moveBucket(sandbox);
+    await moveBuckets(sandbox);
+    // A stable role outlives its last login only if something refers to it.
+    const { resources } = (await sandbox.exportState()).deployment;
+    const role = resources.find(({ urn }) => urn.endsWith(":AppDatabaseAccess::restored"))?.outputs?.[
+      "roleName"
+    ];
+    await query(sandbox.databases.server, `CREATE ROLE staff ROLE "${String(role)}"`);
     await query(sandbox.databases.server, "CREATE ROLE certified LOGIN SUPERUSER");
     const otherStack = await startS3Driver(release, sandbox.store.environment);
     await otherStack.create("taken");
@@ -174,13 +181,13 @@ async function createClasses(
   });
 }
 
-/** Creates the bucket "moved" in another store, and accepts a copy without its ownership record in the sandbox's. */
-async function moveBucket({ stack, store }: Sandbox): Promise<void> {
+/** Creates two buckets in another store, and accepts copies without ownership records in the sandbox's. */
+async function moveBuckets({ stack, store }: Sandbox): Promise<void> {
   const update = { UPDATE: "0" };
   const former = await ObjectStore.start("minio");
   await stack.up({ ...update, ...former.environment, ...former.programEnvironment });
   await former.stop();
-  await store.s3.createBucket({ Bucket: "moved" });
+  for (const Bucket of ["moved", "followed"]) await store.s3.createBucket({ Bucket });
   const output = await stack.fail(["up", "--yes", "--skip-preview"], update);
   const [, accepted = assert.fail(output)] = /PULUMI_COSI_ACCEPT_STORE=([\w,]+)/.exec(output) ?? [];
   await stack.up({ ...update, PULUMI_COSI_ACCEPT_STORE: accepted });

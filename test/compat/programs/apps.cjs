@@ -1,6 +1,6 @@
 // The App components with a driver, and the Deployments that use them.
-// Update 0 moves one bucket from another store, and update 1 creates the rest. The last update replaces keys and a
-// bucket, renames a Secret, and removes a retained bucket.
+// Update 0 moves two buckets from another store, and update 1 creates the rest. The last update replaces keys and a
+// bucket, renames a Secret, restores a login, and removes a retained bucket.
 const { env } = require("node:process");
 const k8s = require("@pulumi/kubernetes");
 const cosi = require("pulumi-cosi");
@@ -223,10 +223,20 @@ function replacedBucket() {
   new cosi.Bucket("replaced", { driver, parameters: isFirstUpdate ? {} : { emptyOnDelete: "true" } });
 }
 
+// The login returns with another mode, and so with another lineage, which takes the first one's role.
+function restoredLogin() {
+  const database = new cosi.AppDatabase("stock", { ...app, driver: postgres });
+  const accessMode = env.UPDATE === "0" ? "connect" : "ro";
+  if (!isFirstUpdate) new cosi.AppDatabaseAccess("restored", { database, accessMode });
+}
+
+restoredLogin();
+new cosi.BucketAccess("followed", { bucket: new cosi.Bucket("followed", { driver, name: "followed" }) });
 const moved = new cosi.Bucket("moved", { driver, name: "moved" });
 if (env.UPDATE !== "0") {
   // The access has not moved, so only the bucket's state tells `status` why the ownership record is missing.
   new cosi.BucketAccess("moved", { bucket: moved });
+  new cosi.AppBucket("elsewhere", { ...app, kubeconfig: "kubeconfig.json" });
   keys();
   role();
   existingBuckets();

@@ -1,4 +1,5 @@
 // Every resource type and every component, in all API models.
+// Recorded in two updates: the second replaces a claim.
 const { env } = require("node:process");
 const pulumi = require("@pulumi/pulumi");
 const cosi = require("pulumi-cosi");
@@ -112,6 +113,12 @@ function objectbucket(model, driver) {
     storageClass,
     generateBucketName: "uploads",
     rotation,
+  });
+  new model.ObjectBucketClaim("replaced", {
+    namespace,
+    name: env.UPDATE === "1" ? "drafts" : "articles",
+    storageClass: new model.StorageClass("retained", { driver, reclaimPolicy: "Retain" }),
+    generateBucketName: "replaced",
   });
   new model.ObjectBucketClaim("photos", {
     namespace,

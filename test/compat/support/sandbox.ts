@@ -91,6 +91,7 @@ export class Sandbox {
     fs.writeFileSync(file("Pulumi.yaml"), project);
     fs.writeFileSync(file("package.json"), '{ "main": "index.js" }');
     fs.writeFileSync(file("index.js"), program);
+    fs.symlinkSync(cluster.plane.kubeconfig, file("kubeconfig.json"));
     fs.unlinkSync(file("node_modules"));
     fs.symlinkSync(path.join(checkout.root, "node_modules"), file("node_modules"));
     if (fs.realpathSync(file("node_modules/pulumi-cosi")) !== checkout.root) {
