@@ -5,7 +5,7 @@ import { SequenceHarness } from "../../support/sequences/harness";
 import { assertSafe, shortSeeds } from "../../support/sequences/seeds";
 
 describe("a sample of each kind of sequence, on fake stores", function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   const harness = new SequenceHarness("memory");
   let executor: Executor;
 

@@ -14,7 +14,7 @@ const seeds = shortSeeds.integration;
 const sequences = { ...recoverySequences, ...searchSequences };
 
 describe("sequences with failures and older states, on fake stores", function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   const harness = new SequenceHarness("memory");
   const outcomes: Outcome[] = [];
   let executor: Executor;

@@ -1,4 +1,5 @@
 import { mock } from "node:test";
+import { isDeepStrictEqual } from "node:util";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
 import type { StateResource } from "../executors/executor";
@@ -53,6 +54,8 @@ export class Timeline {
   #published: readonly Login[] = [];
   /** By the UID of their Secret. */
   #logins = new Map<string, Login | undefined>();
+  /** The latest pauses that had the same length and saw the same cluster. */
+  #polls = { count: 0, milliseconds: 0, objects: [] as unknown };
 
   /** Replaces `Date` until {@link stop}. */
   constructor(
@@ -106,6 +109,22 @@ export class Timeline {
       const step = Math.min(milliseconds - passed, passed < 120_000 ? 5000 : Infinity);
       mock.timers.tick(step);
       passed += step;
+      this.observe();
+    }
+  }
+
+  /**
+   * A provider's pause. A wait for a stalled rollout polls 300 times, which would take most of a sequence's time. So after
+   * 30 polls of an unchanged cluster, the provider wakes only for a change or for every tenth poll.
+   */
+  pause(milliseconds: number): void {
+    const objects = this.server.list("");
+    const isUnchanged = () => isDeepStrictEqual(this.server.list(""), this.#polls.objects);
+    const count = milliseconds === this.#polls.milliseconds && isUnchanged() ? this.#polls.count + 1 : 1;
+    this.#polls = { count, milliseconds, objects };
+    this.advance(milliseconds);
+    for (let skipped = 0; count > 30 && skipped < 9 && isUnchanged(); skipped++) {
+      mock.timers.tick(milliseconds);
       this.observe();
     }
   }

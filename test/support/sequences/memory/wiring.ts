@@ -115,7 +115,7 @@ export function wireInMemory(
   const { setTimeout: sleep, setImmediate: nextTurn } = timers;
   replace(timers, "setTimeout", (...args: Parameters<typeof sleep>) => {
     if (args[2]?.ref === false) return sleep(...args);
-    timeline?.advance(args[0] ?? 0);
+    timeline?.pause(args[0] ?? 0);
     return nextTurn(args[1]);
   });
   // The Pulumi SDK captures a stack trace for every promise, which takes most of a program's time.
