@@ -88,6 +88,17 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
           ? "lose reply"
           : "pass";
     await sandbox.stack.fail(up, update("3"));
+    proxy.actionFor = () => "pass";
+    await sandbox.store.s3.putBucketLifecycleConfiguration({
+      Bucket: "drifted",
+      LifecycleConfiguration: {
+        Rules: [{ ID: "old", Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 60 } }],
+      },
+    });
+    await sandbox.stack.succeed(
+      ["refresh", "--yes", "--skip-preview", "--target", "**::drifted"],
+      update("3"),
+    );
     await proxy.stop();
     fixtures.write("interrupted", await recordStack(release, sandbox));
   },

@@ -3,7 +3,7 @@
 const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
-const { BucketAccess, BucketClaim, BucketClass } = cosi.objectstorage;
+const { Bucket, BucketAccess, BucketClaim, BucketClass } = cosi.objectstorage;
 const { ObjectBucketClaim } = cosi.objectbucket;
 const common = { mode: "controller", namespace: "shop" };
 const protocols = ["S3"];
@@ -19,6 +19,7 @@ new BucketAccess("rotated", {
 });
 const bucketClass = new BucketClass("silver", { mode: "controller", driverName: "s3.pulumi-cosi.dev" });
 new BucketClaim("invoices", { ...common, bucketClass, protocols });
+new Bucket("static", { mode: "controller", bucketClassName: "gold", existingBucketId: "static", protocols });
 
 new ObjectBucketClaim("logs", {
   ...common,

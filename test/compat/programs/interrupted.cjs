@@ -1,5 +1,5 @@
 // Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create, grant or record
-// a policy.
+// a policy. A refresh then finds an edited lifecycle rule.
 const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
@@ -25,6 +25,12 @@ for (const [name, rotation] of Object.entries({ "not-revoked": rotatedIn(2), "no
 }
 
 new cosi.Bucket("unrecorded", { driver, deletionPolicy: update === 3 ? "Retain" : "Delete" });
+new cosi.Bucket("drifted", {
+  driver,
+  name: "drifted",
+  deletionPolicy: "Delete",
+  settings: { lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 30 }] },
+});
 
 if (update === 3) {
   new cosi.Bucket("failed", { driver, deletionPolicy: "Delete" });
