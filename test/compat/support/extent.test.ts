@@ -13,9 +13,9 @@ describe("the stacks that test:integration runs with the CLI", () => {
       [
         "destroy none none none",
         "none none none preview",
-        "none whole whole none",
-        "none whole none none",
-        "none whole none none",
+        "none whole destroy none",
+        "none destroy none none",
+        "none destroy none none",
         "whole whole whole whole",
       ],
     );

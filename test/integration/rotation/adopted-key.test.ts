@@ -1,4 +1,4 @@
-// The cases around docs/hosted-stores.md. integration/examples/hosted-stores.test.ts runs that page with the Pulumi CLI.
+// The cases around docs/hosted-stores.md. examples/hosted-stores.full.test.ts runs that page with the Pulumi CLI.
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { until } from "../../../tools/load/traffic";

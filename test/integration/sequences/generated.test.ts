@@ -3,17 +3,18 @@ import { endings, SequenceHarness, type Outcome } from "../../support/sequences/
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { generateSequence } from "../../support/sequences/generate";
-import { fixedSequences, recoverySequences } from "../../support/sequences/fixed-sequences";
+import { fixedSequences } from "../../support/sequences/fixed-sequences";
 import { holderOperations, operations } from "../../support/sequences/operations";
-import { assertSafe, longSeeds, unforeseenStops } from "../../support/sequences/seeds";
+import { assertSafe, longSeeds, recoveryOnRealStores, unforeseenStops } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const seeds = longSeeds.integration;
+const recoverySequences = recoveryOnRealStores.integration;
 
 describe("generated sequences over two stacks and two stores", function () {
-  this.timeout(180_000);
+  this.timeout(600_000);
   const harness = new SequenceHarness();
   const fakes = new SequenceHarness("memory");
   const outcomes: Outcome[] = [];

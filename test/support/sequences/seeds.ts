@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { recoverySequences } from "./fixed-sequences";
 import { seedsPerVariant } from "./generate";
 import type { Outcome, RunOptions } from "./harness";
+import { parseSequence } from "./sequence";
 import { failureText, worstFinding } from "./shrink";
 
 const range = (length: number, first = 0) => Array.from({ length }, (_, index) => first + index);
@@ -27,6 +29,20 @@ const sampleSize = 6;
 export const shortSeeds = {
   smoke: byVariant.flatMap((seeds) => seeds.slice(0, sampleSize)),
   integration: byVariant.flatMap((seeds) => seeds.slice(sampleSize)),
+};
+
+const recovery = Object.entries(recoverySequences);
+const operationsOf = ([, text]: (typeof recovery)[number]) =>
+  parseSequence(text).steps.map(({ operation }) => operation);
+const firstWithAnOperation = recovery.filter((entry, index) => {
+  const earlier = recovery.slice(0, index).flatMap(operationsOf);
+  return operationsOf(entry).some((operation) => !earlier.includes(operation));
+});
+
+/** The recovery sequences, by the tier that repeats them on real stores. `test:integration` runs all of them in memory. */
+export const recoveryOnRealStores = {
+  integration: Object.fromEntries(firstWithAnOperation),
+  full: Object.fromEntries(recovery.filter((entry) => !firstWithAnOperation.includes(entry))),
 };
 
 /**
