@@ -243,6 +243,32 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a move with an unchanged policy to a store without tags, under Delete": `plain plain
     staging add slot=a setting=public-read bucket=photos delete; staging up
     staging admin-create bucket=photos configured store=second; staging move-store; staging up`,
+  "an import whose update leaves a newer key waiting, and fails for another bucket": `minio minio
+    staging add slot=a app; staging add slot=b delete; staging up; staging up-replace slot=a
+    staging wrap slot=b; staging import-state age=1`,
+  "a new bucket name and an import, whose retry deletes the old bucket after its Pods have left": `minio minio
+    staging add slot=a unprotected app delete=emptying; staging set-rotation of=a wait=0; staging up-once
+    staging start-pods of=a kind=annotated; staging up-replace slot=a
+    staging change-bucket slot=a bucket=photos; staging import-state age=1`,
+  "the import of a state whose deleted bucket the administrator has created again": `minio minio
+    staging add slot=a app bucket=photos delete=emptying; staging up; staging remove slot=a
+    staging up-failing-rollout; staging admin-create bucket=photos; staging import-state age=1
+    staging destroy`,
+  "the removal of a component with an unconfirmed grant for a lost bucket": `minio minio
+    staging add slot=a app; staging up; staging admin-delete slot=a; staging rotate slot=a
+    staging up-in-outage at=1 lost-reply then=revert; staging remove slot=a; staging up-failing-rollout`,
+  "a failed destroy that applies a claim's alias, and a destroy without the program": `minio minio
+    staging add-claim slot=b; staging toggle-policy slot=b; staging up-twice; staging wrap slot=b alias
+    staging destroy run-program; staging destroy`,
+  "the import of an unfinished move, whose update retains the old bucket and then stops": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app delete; staging up-once
+    staging start-pods of=a kind=sidecar; staging change-driver slot=a to=next
+    staging up-without-store store=first; staging change-driver slot=a to=next copy
+    staging import-state age=1`,
+  "the revert of a failed --replace that also moved the access": `minio minio
+    staging declare-drivers; staging add slot=a app; staging up-once; staging start-pods of=a kind=annotated
+    staging set-rotation of=a wait=0; staging change-driver slot=a to=next
+    staging up-replace slot=a role=main`,
   "a move to a store without the bucket that a second resource adopts": `minio minio
     staging add slot=a; staging share slot=b of=a; staging up; staging move-store; staging up-accepting-store`,
   "a move after the loss of a bucket that a second resource adopts": `minio minio
@@ -614,6 +640,9 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "the import of a state from before a claim's access was added, under its Pods": ["OldKeyHeld"],
   "the revert of a rename without the opposite alias, while Pods hold a waiting key": ["OldKeyHeld"],
   "the import of a state from before the Secret of a claim's access was replaced": ["ForeignObject"],
+  "the removal of a component with an unconfirmed grant for a lost bucket": ["GrantUnconfirmed"],
+  "a failed destroy that applies a claim's alias, and a destroy without the program": ["ForeignObject"],
+  "the import of an unfinished move, whose update retains the old bucket and then stops": ["OldKeyHeld"],
   "a rename whose rollout fails, and then a change of Driver": ["OldKeyHeld"],
   "the import of an older state during a stuck rollout": ["OldKeyHeld"],
   "a destroy while the store of an unconfirmed grant is down": ["GrantUnconfirmed"],

@@ -171,6 +171,7 @@ export class InvariantChecker {
         if (creator === stack.name) this.creators.delete(address);
       stack.accepted.clear();
     }
+    if (command.runProgram) stack.destroyedWith = structuredClone(stack.program);
   }
 
   async recordAdministration(): Promise<void> {
@@ -210,7 +211,12 @@ export class InvariantChecker {
       if (this.creators.get(account) === stack.name && !known.some(({ key }) => key.account === account))
         this.creators.delete(account);
     }
-    for (const address of buckets.keys()) stack.drifted.add(address);
+    for (const address of buckets.keys()) {
+      stack.drifted.add(address);
+      // To this state, a bucket that the administrator has created since is one that was restored in place.
+      if (!this.creators.has(address) && declarationsFor(address, stack.inForce, stack.state).length > 0)
+        stack.accepted.add(address);
+    }
     stack.hazards.clear();
     this.keyHistory?.recordImport(stack);
   }

@@ -26,11 +26,24 @@ export function checkSteps(steps: Steps, currentCall: () => EngineCall): string[
   };
   steps.delete = <Inputs, Outputs>(identity: Identity) => {
     const answer = remove<Inputs, Outputs>(identity);
-    if (!isCorrect(answer, identity, currentCall()))
+    const isUnconnected = answer.removal === "removed" && hasUnrelatedSuccessor(steps, identity);
+    if (
+      !isCorrect(answer, identity, currentCall()) &&
+      !(isUnconnected && currentCall().step === "superseded")
+    )
       report(`${answer.removal}${answer.isForced ? ", forced" : ""}`);
     return answer;
   };
   return wrong;
+}
+
+/**
+ * True after a failed `--replace` that has given an access another first account. The calls then do not connect the two
+ * entries, so `AccessRecords.ofDeleted` does, and the invariants of the keys check its result.
+ */
+function hasUnrelatedSuccessor(steps: Steps, { type, id, lineage }: Identity): boolean {
+  const firstAccount = lineage?.[0]?.[1];
+  return steps.all(type).some(({ entry }) => entry?.id === id && entry.lineage?.[0]?.[1] !== firstAccount);
 }
 
 function isCorrect(answer: DeleteStep, { id }: Identity, { entry, step, forcedBy }: EngineCall): boolean {

@@ -256,6 +256,11 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     `${app}; change-mode slot=a mode=ro; up; start-pods of=a kind=plain; import-state age=1; restart-pods; up`,
     "succeeded 0, succeeded 0, succeeded 0",
   ),
+  "revoke a due key in the second update after the import of a state that lacks the Secret's key": staging(
+    `add slot=a app; set-rotation of=a overlap=24; up-once; change-trigger of=a; up-once; change-trigger of=a
+    up-in-outage at=1 lost-reply then=revert; wait hours=25; import-state age=1; wait hours=13; up`,
+    "succeeded 1, failed 1, succeeded 2, succeeded 1, succeeded 0",
+  ),
   "take a deleted bucket from a waiting key": staging(
     `add slot=a app bucket=photos delete=emptying; add slot=b app; toggle-access slot=b role=second mode=rw
     also-read slot=b of=a; set-rotation of=second overlap=24; up; change-trigger of=second; up

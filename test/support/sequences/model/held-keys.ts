@@ -170,6 +170,9 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   // An imported state can have an earlier secret of its current account, which is no waiting key.
   if (run.stack.hasImported && !waitingAccounts(run.stateAfter).includes(accountOf(key.login)))
     return undefined;
+  // The Secret has a key that the imported state does not know, so nothing proves yet that it lacks this one.
+  const isAnnounced = new RegExp(`${accountOf(key.login)} stays valid.*does not have the new key yet`);
+  if (hasUnlistedKeyInSecret(run) && isAnnounced.test(run.result.output)) return undefined;
   // A state from before a rotation repeats it, and so starts its overlap again.
   const since = Math.max(key.lastPublished, run.stack.hasImported ? (key.listedAt ?? 0) : 0);
   if (events.startedAt < since + (overlapHours ?? key.longestOverlapHours) * hourMs)
@@ -202,6 +205,14 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   if (isJustReplaced && holders.every((holder) => isRolledByUpdate(run, key, holder)))
     return `although the update rolls out ${names(holders)}`;
   return objectionToSilence(run, staying);
+}
+
+function hasUnlistedKeyInSecret({ stack, before }: Run): boolean {
+  const listed = listedAccounts(stack.state);
+  const published = [...before.secrets].flatMap(([path, data]) =>
+    path.startsWith(`${stack.name}/`) ? (data["AWS_ACCESS_KEY_ID"] ?? []) : [],
+  );
+  return stack.hasImported && published.some((account) => !listed.includes(account));
 }
 
 /** True if the table lets the run fail for Pods. Those that nothing moves get a waiting key. */

@@ -146,7 +146,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       const { key, access, place } = handout;
       // Until an update completes, a workload can have the rights of an earlier program. The next invariant covers that.
       if (key.isDeleted || ((place !== "outputs" || key.isReissued) && !isFullUpdate(run))) continue;
-      if (isSupersededEntry(run, handout)) continue;
+      if (isSupersededEntry(run, handout) || outlivesBucketEntry(run, handout)) continue;
       const relevant = (rights: object) =>
         Object.entries(rights).filter(([address]) => isCheckable(run, handout, address as Address)) as [
           string,
@@ -307,9 +307,10 @@ function asksForDeletion(run: Run, address: Address): boolean {
   // An older state does not take back what the user has declared since.
   if (stack.retained.has(address) && !declaresDeletion(run, address)) return false;
   // A moved Driver does not change which bucket a resource stands for.
+  const destroyedWith = command.runProgram ? stack.program : stack.destroyedWith;
   const programs = stack.inForce.map((program) => ({
     // A failed update, or an interrupted destroy that ran the program, has applied its aliases to the state.
-    ...withReverseAliases(program, [...stack.inForce, ...(command.runProgram ? [stack.program] : [])]),
+    ...withReverseAliases(program, [...stack.inForce, ...(destroyedWith ? [destroyedWith] : [])]),
     store: partsOf(address)[0],
   }));
   return declarationsFor(address, programs, stack.state).some((earlier) => {
@@ -430,6 +431,17 @@ function isSupersededEntry(run: Run, { access, place, key }: KeyLocation): boole
   return run.keyLocations.some(
     (other) => other.key !== key && other.key.account === key.account && isDeclared(other.access),
   );
+}
+
+/** True for the unchanged key of an old entry, whose retained bucket a failed update has already removed from the state. */
+function outlivesBucketEntry(run: Run, { key }: KeyLocation): boolean {
+  const [before, after = {}] = [run.before, run.after].map(({ rights }) => rights.get(key));
+  const listed = run.stack.state.flatMap(({ urn, outputs }) =>
+    urn.includes(":Bucket::") ? [outputs["bucketId"]] : [],
+  );
+  const buckets = Object.keys(after).map((address) => partsOf(address as Address)[1]);
+  const isUnlisted = buckets.length > 0 && buckets.every((name) => !listed.includes(name));
+  return !isFullUpdate(run) && run.stack.hasImported && isUnlisted && isDeepStrictEqual(before, after);
 }
 
 function includesRights(

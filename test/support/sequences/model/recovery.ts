@@ -8,6 +8,7 @@ import {
   isConclusive,
   isReported,
   partsOf,
+  waitingAccounts,
   wasLost,
   type Address,
   type Run,
@@ -51,11 +52,15 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
   *"a retry does no more than the first attempt would have done"(run) {
     const { retries: first, before, after } = run;
     if (first === undefined) return;
-    for (const address of first.before.buckets.keys()) {
+    // Pods that stopped the first attempt can leave before the retry, which then reaches the deletes.
+    const wasHeldUp = run.keys !== undefined && first.status !== "succeeded";
+    for (const address of wasHeldUp ? [] : first.before.buckets.keys()) {
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
     // Pods can leave between the attempts, so `keyInvariants` checks their keys.
     for (const account of run.keys === undefined ? first.before.accounts : []) {
+      // After an import, the first attempt can end with a waiting key, which the next update revokes.
+      if (run.stack.hasImported && waitingAccounts(run.stack.state).includes(partsOf(account)[1])) continue;
       const isDeleted = before.accounts.has(account) && !after.accounts.has(account);
       if (isDeleted && first.after.accounts.has(account)) yield `the account ${account} was deleted`;
     }

@@ -82,6 +82,8 @@ export interface StackModel {
   program: Program;
   /** The last program that was applied completely, then those applied in part since. Empty without a state. */
   inForce: Program[];
+  /** The program of the last `destroy --run-program`, whose aliases stay in the state if the destroy fails. */
+  destroyedWith?: Program;
   state: readonly StateResource[];
   hasImported: boolean;
   /** Buckets whose settings somebody else has changed since the last refresh. */

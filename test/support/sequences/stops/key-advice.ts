@@ -1,6 +1,7 @@
 // Advice about keys and the workloads that hold them.
 import type { FakeApplication } from "../holders/fake-application";
 import { placesOf } from "../model/program";
+import { isAccountOf, listedAccounts, partsOf } from "../model/world";
 import type { Advice, Follower } from "./follower";
 
 /** Long enough for Reloader to notice a change, and for the rollout that follows. */
@@ -88,6 +89,22 @@ export const keyAdvice: readonly Advice[] = [
     async follow(user) {
       await user.update();
       return true;
+    },
+  },
+  {
+    says: /Access (\S+) may have valid credentials.* delete the account in the store and run pulumi state delete/,
+    async follow({ session }, name) {
+      const { checker, model } = session;
+      const entry = model.state.find(
+        ({ urn, outputs }) => urn.includes(":BucketAccess::") && outputs["name"] === name,
+      );
+      if (entry === undefined) return false;
+      for (const [store, account] of [...checker.observation.accounts].map(partsOf)) {
+        if (isAccountOf(account, name) && !listedAccounts(model.state).includes(account))
+          await checker.stores[store].deleteAccount(account);
+      }
+      await session.administered();
+      return session.deleteFromState(entry.urn, name);
     },
   },
 ];
