@@ -53,7 +53,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     const { retries: first, before, after } = run;
     if (first === undefined) return;
     // Pods that stopped the first attempt can leave before the retry, which then reaches the deletes.
-    const wasHeldUp = run.keys !== undefined && first.status !== "succeeded";
+    const wasHeldUp = (run.keys?.holdersBefore.length ?? 0) > 0 && first.status !== "succeeded";
     for (const address of wasHeldUp ? [] : first.before.buckets.keys()) {
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
