@@ -256,3 +256,27 @@ describe("the fixtures of release 0.8.0", () => {
     assert.equal(bucketClass?.metadata.labels?.["tier"], "hot");
   });
 });
+
+describe("the fixtures of release 0.9.0", () => {
+  const fixtures = new Fixtures("0.9.0");
+
+  for (const [stack, end, key, value] of [
+    ["complete", ":Claim::replaced", "__recorded", /formerBuckets.*'name':'replaced-/],
+    ["apps", ":BucketAccess::followed", "__formerStores", /address/],
+    ["apps", ":Secret::elsewhere", "__clusterSettings", /^"[\da-f]{16}"$/],
+    ["controller", ":Lookup::static", "servedBy", /^"s3\.pulumi-cosi\.dev"$/],
+    ["controller", ":BucketAccess::media", "__grantedRights", /plaintext.*\{\}/],
+    ["interrupted", ":Bucket::drifted", "__declaredRules", /expirationDays\W+30\b/],
+  ] as const) {
+    it(`include ${key} of ${end.slice(1)} in the ${stack} stack`, () => {
+      const { resources } = fixtures.read(stack).state.deployment;
+      assert.match(JSON.stringify(resources.find(({ urn }) => urn.endsWith(end))?.outputs?.[key]), value);
+    });
+  }
+
+  it("include a restored login that is linked to the stable role of an earlier lineage", () => {
+    const records = JSON.stringify(fixtures.read("apps").databases);
+    assert.match(records, /roleKey\W+restored-/);
+    assert.match(records, /takenBy\W+restored-/);
+  });
+});
