@@ -1,6 +1,7 @@
 import { typeName } from "../../provider/models/descriptors";
 import { RunContext } from "../../provider/run/context";
 import { CosiError } from "../../provider/util/errors";
+import { environmentTexts } from "../../provider/util/errors/environment-texts";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import {
@@ -117,9 +118,9 @@ const escHint =
 
 /** True if a check failed for lack of the store's credentials or of a kubeconfig. */
 function mayLackVariable(accesses: readonly AccessStatus[]): boolean {
-  const absence = /missing from the environment|No cluster is configured|does not exist on this machine/;
+  const absences = Object.values(environmentTexts);
   return accesses.some(({ unchecked }) =>
-    unchecked.some(({ failed, reason }) => failed && absence.test(reason)),
+    unchecked.some(({ failed, reason }) => failed && absences.some((text) => reason.includes(text))),
   );
 }
 

@@ -1,3 +1,4 @@
+import { invalidConfigStatus } from "../../provider/contracts/driver-texts";
 import { errorText } from "../../provider/util/error-text";
 import { packageFile, packageVersion } from "../../provider/util/package-info";
 import type { Calls } from "./calls/calls";
@@ -5,9 +6,6 @@ import { ConfigError } from "./environment";
 import type { Log, LogFields } from "./log";
 import { type Service, startServer } from "./server/driver-server";
 import type { SocketConfig } from "./server/socket-config";
-
-/** EX_CONFIG of sysexits.h. */
-const EXIT_CONFIG = 78;
 
 /** Describes a driver's executable for `--help`. */
 export interface DriverProgram {
@@ -53,7 +51,7 @@ export function runDriver(
   process.stderr.on("error", () => undefined);
   serve(create).catch((error: unknown) => {
     process.stderr.write(`${program.name}: ${errorText(error).replace(/\s+/g, " ")}\n`);
-    process.exit(error instanceof ConfigError ? EXIT_CONFIG : 1);
+    process.exit(error instanceof ConfigError ? invalidConfigStatus : 1);
   });
 }
 

@@ -1,5 +1,6 @@
 import type { dynamic } from "@pulumi/pulumi";
 import { CosiError } from "../util/errors";
+import { environmentTexts } from "../util/errors/environment-texts";
 import type { Logger } from "../util/logger";
 import { canonical, nonEmpty } from "../util/values";
 import { KubernetesClient } from "./client";
@@ -114,7 +115,7 @@ export class ClusterPool {
         : `leads to another cluster, ${client.server}`;
     throw new CosiError(
       "InvalidKubeconfig",
-      `The stack's kubeconfig ${file} does not exist on this machine, and the local context ${JSON.stringify(context)} ` +
+      `The stack's kubeconfig ${file} ${environmentTexts.noKubeconfigFile}, and the local context ${JSON.stringify(context)} ` +
         `${problem}. Set KUBECONFIG to a kubeconfig for the cluster whose kube-system has the UID ${uid}.`,
     );
   }

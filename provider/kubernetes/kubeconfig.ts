@@ -1,6 +1,7 @@
 import { readFile, access } from "node:fs/promises";
 import * as os from "node:os";
 import * as path from "node:path";
+import { environmentTexts } from "../util/errors/environment-texts";
 import { errorCode } from "./kubernetes-error";
 import {
   mergeKubeconfigs,
@@ -68,7 +69,7 @@ export async function readKubeconfig(
   }
   throw new CosiError(
     "InvalidKubeconfig",
-    `No cluster is configured. Tried ${sources.map(({ name }) => name).join(" and ")}. Set the kubeconfig ` +
+    `${environmentTexts.noCluster}. Tried ${sources.map(({ name }) => name).join(" and ")}. Set the kubeconfig ` +
       `argument, kubernetes:kubeconfig in the stack's config, or KUBECONFIG.`,
   );
 }

@@ -1,3 +1,4 @@
+import { anotherName } from "../../../provider/contracts/driver-texts";
 import type { Succession } from "../../../provider/contracts/metadata";
 import { warnCaller } from "../../common/calls/call-warnings";
 import { UnrecordedAccountError } from "../../common/calls/owner-guard";
@@ -157,13 +158,13 @@ export class Accounts {
     if (record?.driver !== this.driver || record.account !== requested.account) {
       throw new DriverError(
         "already-exists",
-        "a role with this name exists and was not created by this driver; use another name",
+        `a role with this name exists and was not created by this driver; use ${anotherName}`,
       );
     }
     if (record.deployment !== requested.deployment) {
       throw new DriverError(
         "already-exists",
-        `the account has access to database ${quote(record.deployment)}; revoke that first, or use another name`,
+        `the account has access to database ${quote(record.deployment)}; revoke that first, or use ${anotherName}`,
       );
     }
     requireSame(record, requested);

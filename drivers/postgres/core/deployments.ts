@@ -1,5 +1,10 @@
 import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
+  anotherName,
+  notCreatedByDriver,
+  toDeleteDataAdvice,
+} from "../../../provider/contracts/driver-texts";
+import {
   copyDatabaseAdvice,
   mutableParameters,
 } from "../../../provider/contracts/extension/database-settings";
@@ -103,7 +108,7 @@ export class Deployments {
     await changing(this.server, this.driver, { verb: "delete", deployment: id }, async (session) => {
       const { role, database } = await this.find(session, id);
       if (database !== undefined && !(database.ours && this.#isManaged(id, role))) {
-        throw new DriverError("failed-precondition", "the database was not created by this driver");
+        throw new DriverError("failed-precondition", `the database was ${notCreatedByDriver}`);
       }
       if (!this.#isManaged(id, role)) return;
       await this.#requireNotRenamed(session, id);
@@ -186,7 +191,7 @@ export class Deployments {
     if (!database.ours || !this.#isManaged(id, role)) {
       throw new DriverError(
         "failed-precondition",
-        `the database was not created by this driver; ${copyDatabaseAdvice}`,
+        `the database was ${notCreatedByDriver}; ${copyDatabaseAdvice}`,
       );
     }
     if (role?.record?.complete !== true || database.broken) {
@@ -225,7 +230,7 @@ export class Deployments {
     if (role !== undefined && !this.#isManaged(name, role)) {
       throw new DriverError(
         "already-exists",
-        `the required role ${quote(this.rolesOf(name).owner)} exists and was not created by this driver`,
+        `the required role ${quote(this.rolesOf(name).owner)} exists and was ${notCreatedByDriver}`,
       );
     }
     // A stack that returns to its own database may have changed the settings since.
@@ -249,7 +254,7 @@ export class Deployments {
       if (role?.record?.complete === false) await this.#dropRoles(session, name);
       throw new DriverError(
         "already-exists",
-        "a database with this name exists and was not created by this driver; use another name",
+        `a database with this name exists and was ${notCreatedByDriver}; use ${anotherName}`,
       );
     }
     if (database !== undefined && role?.record?.complete === true) {
@@ -380,7 +385,7 @@ export class Deployments {
       "failed-precondition",
       `it holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
         "if its resource was renamed, revert the rename, run pulumi up, and then rename it with an alias; " +
-        "to delete the data, first apply dropOnDelete with pulumi up --refresh, or drop them as the administrator",
+        `${toDeleteDataAdvice}first apply dropOnDelete with pulumi up --refresh, or drop them as the administrator`,
     );
   }
 

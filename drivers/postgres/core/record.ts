@@ -1,3 +1,4 @@
+import { anotherName } from "../../../provider/contracts/driver-texts";
 import { tryParseRecord } from "../../../provider/util/values";
 import { originClause, otherOwnerCause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
@@ -151,7 +152,7 @@ export function requireSameOwner(
   if (existing.owner !== undefined && requested.owner !== undefined && existing.owner !== requested.owner) {
     throw new DriverError(
       "already-exists",
-      `${otherOwnerCause(existing.origin, existing.policy)}; use another name, or adopt it by its ID`,
+      `${otherOwnerCause(existing.origin, existing.policy)}; use ${anotherName}, or adopt it by its ID`,
     );
   }
 }

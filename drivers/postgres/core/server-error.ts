@@ -1,4 +1,5 @@
 import { DatabaseError } from "pg";
+import { attemptPrefix } from "../../../provider/contracts/driver-texts";
 import { errorText } from "../../../provider/util/error-text";
 import { describeConnectionError } from "../../common/connection-error";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
@@ -51,7 +52,7 @@ export function sqlStateOf(error: unknown): string | undefined {
 
 /** @param attempt - for example `create deployment "orders"`. */
 export function toDriverError(error: unknown, attempt: string): DriverError {
-  return new DriverError(kindOf(error), `cannot ${attempt}: ${reasonOf(error)}${adviceFor(error)}`, {
+  return new DriverError(kindOf(error), `${attemptPrefix}${attempt}: ${reasonOf(error)}${adviceFor(error)}`, {
     cause: error,
   });
 }

@@ -9,6 +9,7 @@ import {
   type S3Client,
   paginateListBuckets,
 } from "@aws-sdk/client-s3";
+import { anotherName } from "../../../provider/contracts/driver-texts";
 import { DriverError } from "../../common/driver-error";
 import type { BucketStore } from "../core/backend";
 import type { RecentWrites } from "../core/recent-writes";
@@ -61,9 +62,13 @@ export class TaggedBuckets implements BucketStore {
       // The store also returns this error if the driver's region is wrong.
       const inAccount = await this.#isInAccount(name);
       if (elsewhere) {
-        throw new DriverError("already-exists", "it already exists in another region; choose another name", {
-          cause: error,
-        });
+        throw new DriverError(
+          "already-exists",
+          `it already exists in another region; choose ${anotherName}`,
+          {
+            cause: error,
+          },
+        );
       }
       if (!inAccount) return undefined;
       throw error;

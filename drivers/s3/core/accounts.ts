@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AdditionalBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { anotherName } from "../../../provider/contracts/driver-texts";
 import type { AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
 import { checkRequired } from "../../common/calls/fields";
@@ -292,7 +293,7 @@ export class Accounts {
     if ((await accountStore(this.backend, accountId).recordOf(accountId)) === undefined) return;
     throw new DriverError(
       "already-exists",
-      "the account has another authentication type; revoke that first, or use another name",
+      `the account has another authentication type; revoke that first, or use ${anotherName}`,
     );
   }
 
@@ -344,7 +345,7 @@ export class Accounts {
     if (tags[TAG.driver] === undefined) {
       throw new DriverError(
         "already-exists",
-        `${isRoleName(user) ? "role" : "user"} "${user}" exists and was not created by this driver; use another name`,
+        `${isRoleName(user) ? "role" : "user"} "${user}" exists and was not created by this driver; use ${anotherName}`,
       );
     }
     if (!hasTags(tags, record)) {
@@ -352,7 +353,7 @@ export class Accounts {
       throw new DriverError(
         "already-exists",
         `the account has access to bucket "${tags[TAG.bucket] ?? "?"}"${subject} with parameters ` +
-          `"${tags[TAG.parameters] ?? "?"}"; revoke that first, or use another name`,
+          `"${tags[TAG.parameters] ?? "?"}"; revoke that first, or use ${anotherName}`,
       );
     }
     requireOwner(tags, owner);

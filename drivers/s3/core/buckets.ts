@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { anotherName, toDeleteDataAdvice } from "../../../provider/contracts/driver-texts";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
 import { originClause } from "../../common/calls/origin";
@@ -434,7 +435,7 @@ export class Buckets {
       await this.#deleteEmpty(
         id,
         user,
-        "to delete the data, apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again",
+        `${toDeleteDataAdvice}apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again`,
       );
       return undefined;
     }
@@ -536,6 +537,6 @@ function notShownYet(): DriverError {
 function foreignBucket(): DriverError {
   return new DriverError(
     "already-exists",
-    "it already exists and was not created by this driver; choose another name, or adopt it by its id",
+    `it already exists and was not created by this driver; choose ${anotherName}, or adopt it by its id`,
   );
 }

@@ -1,3 +1,4 @@
+import { attemptPrefix, checkCredentialsAdvice } from "../../../provider/contracts/driver-texts";
 import { errorText } from "../../../provider/util/error-text";
 import { isTlsError } from "../../../provider/util/tls-trust";
 import { describeConnectionError } from "../../common/connection-error";
@@ -235,7 +236,7 @@ export function rejectionReason(error: unknown): string | undefined {
  */
 export function toDriverError(error: unknown, attempt: string): DriverError {
   const kind = kindOf(error);
-  return new DriverError(kind, `cannot ${attempt}: ${reasonOf(error)}`, { cause: error });
+  return new DriverError(kind, `${attemptPrefix}${attempt}: ${reasonOf(error)}`, { cause: error });
 }
 
 /** True for system call and TLS errors, such as a reset connection or an untrusted certificate. */
@@ -245,9 +246,8 @@ function isConnectionFailure(error: unknown): boolean {
 }
 
 const ADVICE: Partial<Record<ErrorKind, string>> = {
-  unauthenticated: "; check the driver's credentials",
-  "permission-denied":
-    "; check the driver's credentials: they lack administrator rights, or a policy or lock forbids this request",
+  unauthenticated: `; ${checkCredentialsAdvice}`,
+  "permission-denied": `; ${checkCredentialsAdvice}: they lack administrator rights, or a policy or lock forbids this request`,
   "out-of-range": "; check the driver's region",
 };
 

@@ -1,3 +1,4 @@
+import { anotherName } from "../../../provider/contracts/driver-texts";
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
 import { lineageIdFormat } from "../../../provider/contracts/metadata";
 import { currentOrigin, otherOwnerCause } from "../../common/calls/origin";
@@ -111,7 +112,7 @@ export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
   throw new DriverError(
     "already-exists",
-    `${otherOwnerCause(tags[TAG.origin], tags[TAG.policy])}; use another name, or adopt it by its id`,
+    `${otherOwnerCause(tags[TAG.origin], tags[TAG.policy])}; use ${anotherName}, or adopt it by its id`,
   );
 }
 

@@ -1,8 +1,10 @@
+import { attemptPrefix } from "../../contracts/driver-texts";
+
 const object = `(?:bucket|database|account|user|driver|policy of) "[^"]*"`;
 
 /** The bundled drivers write `cannot <attempt>: <cause>`, after the error's name if the contract has one. */
 const preface = new RegExp(
-  `^(?:[A-Z_]+: )?cannot ((?:[^":]|"[^"]*")*?${object}|determine the capabilities of the store|list the accounts): `,
+  `^(?:[A-Z_]+: )?${attemptPrefix}((?:[^":]|"[^"]*")*?${object}|determine the capabilities of the store|list the accounts): `,
 );
 
 /**

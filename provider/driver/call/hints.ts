@@ -1,5 +1,13 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
+import {
+  adviceSeparator,
+  anotherName,
+  attemptPrefix,
+  checkCredentialsAdvice,
+  ownerStackPrefix,
+  toDeleteDataAdvice,
+} from "../../contracts/driver-texts";
 import { contractOf } from "../../contracts/registry";
 import { sentence } from "../../util/error-text";
 import type { DriverOutput } from "../process/driver-output";
@@ -138,7 +146,11 @@ export function defaultHint(
 }
 
 /** The bundled drivers write `cannot <attempt>: <cause>`, and give their own advice after a semicolon. */
-const bundledMessage = /^(\w+: )?cannot /;
+const bundledMessage = new RegExp(`^(\\w+: )?${attemptPrefix}`);
+const containsData = new RegExp(`^(.*)${adviceSeparator}(${toDeleteDataAdvice}.*)$`);
+const adviceOnInputs = new RegExp(`${adviceSeparator}([^;]*${anotherName}[^;]*|${checkCredentialsAdvice})$`);
+/** The clause that names the owner's stack follows a semicolon too, but is no advice. */
+const ownAdvice = new RegExp(`${adviceSeparator}(?!${ownerStackPrefix}")`);
 
 /**
  * The cause in a driver's message, followed by one piece of advice: the driver's own, or else the default for the code.
@@ -158,7 +170,7 @@ export function withAdvice(
   const general = hint ?? defaultHint(code, terms, verb, advice);
   const cause = causeOf(line, code);
   if (!bundledMessage.test(line)) return `${cause}. ${general}`;
-  const [, contents, toDelete] = /^(.*); (to delete the data, .*)$/.exec(cause) ?? [];
+  const [, contents, toDelete] = containsData.exec(cause) ?? [];
   if (verb === "delete" && contents !== undefined && toDelete !== undefined) {
     return (
       `${contents}. ${toKeepData(advice)} ${sentence(toDelete)} No update reaches a ${terms.object} that has been ` +
@@ -166,7 +178,7 @@ export function withAdvice(
     );
   }
   // The driver does not know the inputs that choose a name or credentials, so the advice that names them wins.
-  const bare = cause.replace(/; ([^;]*another name[^;]*|check the driver's credentials)$/, "");
+  const bare = cause.replace(adviceOnInputs, "");
   if (bare !== cause && code === status.UNAUTHENTICATED) return `${bare}. ${general}`;
   if (bare !== cause && code === status.ALREADY_EXISTS && hint === undefined) {
     const step = nameTaken(terms, advice).replace(/^./, (letter) => letter.toUpperCase());
@@ -174,8 +186,7 @@ export function withAdvice(
   }
   const isFiller =
     hint === retry || hint === checkStore || (hint === undefined && codesWithOwnAdvice.includes(code));
-  // The clause that names the owner's stack follows a semicolon too, but is no advice.
-  return isFiller && /; (?!stack ")/.test(cause) ? `${cause}.` : `${cause}. ${general}`;
+  return isFiller && ownAdvice.test(cause) ? `${cause}.` : `${cause}. ${general}`;
 }
 
 /** The cause in one line of a driver's message, without a final period. */

@@ -1,4 +1,5 @@
 // Finds the administrator's credentials for a bundled driver.
+import { environmentTexts } from "../../util/errors/environment-texts";
 import { canonical, nonEmpty, sha256, withoutLineEnd } from "../../util/values";
 import { ConnectFailure } from "../connect/connect-failure";
 import type { SecretSettings } from "../service/settings";
@@ -47,9 +48,13 @@ export function requireCredentials(source: CredentialSource): Credentials {
   const credentials = credentialsOf(source);
   const missing = source.required.filter((key) => credentials[key] === undefined);
   if (source.prefix === undefined || missing.length === 0) return credentials;
-  throw new ConnectFailure("DriverStartFailed", "the store's credentials are missing from the environment", {
-    hint: garageAdvice(source) ?? `Set ${variableNames(source, missing)}.`,
-  });
+  throw new ConnectFailure(
+    "DriverStartFailed",
+    `the store's credentials are ${environmentTexts.noCredentials}`,
+    {
+      hint: garageAdvice(source) ?? `Set ${variableNames(source, missing)}.`,
+    },
+  );
 }
 
 /** Only the address of the admin API selects Garage, so without it the token is ignored. */

@@ -1,3 +1,4 @@
+import { invalidConfigStatus } from "../../contracts/driver-texts";
 import { withInputNames } from "../s3-settings";
 import type { SupervisedDriver } from "./supervised-driver";
 import { withPostgresInputs } from "../postgres-settings";
@@ -71,7 +72,8 @@ export function outputOf(
  */
 export function withCauseFirst(report: string): string {
   const [exit = "", ...lines] = report.split("\n");
-  const cause = lines.length === 1 || exit.endsWith("exit status 78") ? lines.pop() : undefined;
+  const cause =
+    lines.length === 1 || exit.endsWith(`exit status ${invalidConfigStatus}`) ? lines.pop() : undefined;
   return cause === undefined ? report : [`${cause} (${exit})`, ...lines].join("\n");
 }
 

@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { notCreatedByDriver } from "../../contracts/driver-texts";
 import { extensionClient } from "../../contracts/extension/client";
 import { copyDatabaseAdvice } from "../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../contracts/metadata";
@@ -123,9 +124,7 @@ export async function takeOwnership(
 
 /** The code alone also stands for an interrupted create, and for failures of the server. */
 function isForeignDatabase(error: unknown): boolean {
-  return (
-    hasCode(error, status.FAILED_PRECONDITION) && error.details.reason.includes("not created by this driver")
-  );
+  return hasCode(error, status.FAILED_PRECONDITION) && error.details.reason.includes(notCreatedByDriver);
 }
 
 function notFound(

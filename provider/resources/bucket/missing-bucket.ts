@@ -1,3 +1,4 @@
+import { adviceSeparator, attemptPrefix } from "../../contracts/driver-texts";
 import { contractTerms } from "../../contracts/registry";
 import type { DriverError } from "../../driver/call/driver-error";
 import { acceptStoreVariable, storeScope } from "../../driver/call/store-scope";
@@ -31,7 +32,7 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
  * another name. Only that message has advice after a semicolon, so a plain NOT_FOUND gives `undefined`.
  */
 export function explanationOf({ details }: DriverError): string | undefined {
-  return /^cannot [^:]*: (.*; .*)$/.exec(details.reason)?.[1];
+  return new RegExp(`^${attemptPrefix}[^:]*: (.*${adviceSeparator}.*)$`).exec(details.reason)?.[1];
 }
 
 /** Warns that the store has lost the bucket. A refresh and a `diff` both call this, and the run prints it once. */

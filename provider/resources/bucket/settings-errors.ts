@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { adoptByIdAdvice } from "../../contracts/driver-texts";
 import type { SettingField } from "../../contracts/extension/fields";
 import { causeIn } from "../../driver/call/cause";
 import { hasCode } from "../../driver/call/outcome";
@@ -22,7 +23,7 @@ export function explain(
   if (hasCode(error, status.INVALID_ARGUMENT)) {
     const { reason } = error.details;
     const advice =
-      write && reason.includes("adopt it with existingBucketId")
+      write && reason.includes(adoptByIdAdvice)
         ? adoptionSteps(write.inputs, write.field)
         : "Change or remove the setting, then run pulumi up.";
     const masked = write ? withoutSetting(reason, write.inputs, write.field) : reason;

@@ -1,4 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { checkCredentialsAdvice } from "../../../../provider/contracts/driver-texts";
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import type { AccessKey } from "../../core/backend";
 import { kindOf, rejectionReason, unlessGone } from "../../core/store-error";
@@ -235,7 +236,7 @@ export class GarageApi {
       return explained(
         "unauthenticated",
         `Garage rejects the admin token, which is wrong, expired or deleted (${operation} at ${this.api.endpoint}); ` +
-          "check the driver's credentials",
+          checkCredentialsAdvice,
       );
     }
     return explained(

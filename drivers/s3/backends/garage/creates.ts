@@ -1,3 +1,4 @@
+import { anotherName } from "../../../../provider/contracts/driver-texts";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
@@ -54,7 +55,7 @@ export class GarageCreates implements CreateIntents {
     if (recordedName(key) !== name) {
       throw new DriverError(
         "already-exists",
-        `it is an alias of bucket ${quote(recordedName(key))}; choose another name, or adopt it by its id`,
+        `it is an alias of bucket ${quote(recordedName(key))}; choose ${anotherName}, or adopt it by its id`,
       );
     }
     // Garage stores an alias before it adds it to the bucket's list, and a delete removes only the listed ones.

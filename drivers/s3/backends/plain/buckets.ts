@@ -1,4 +1,5 @@
 import { CreateBucketCommand, ListObjectsV2Command } from "@aws-sdk/client-s3";
+import { adoptByIdAdvice, anotherName } from "../../../../provider/contracts/driver-texts";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
@@ -170,7 +171,7 @@ function isNotImplemented(error: unknown): boolean {
 function unknownOrigin(): DriverError {
   return new DriverError(
     "failed-precondition",
-    "it already exists, and no ownership record shows who created it; adopt it with existingBucketId or choose " +
-      "another name; if an interrupted run left it empty, delete it in the store and try again",
+    `it already exists, and no ownership record shows who created it; ${adoptByIdAdvice} or choose ` +
+      `${anotherName}; if an interrupted run left it empty, delete it in the store and try again`,
   );
 }

@@ -1,3 +1,4 @@
+import { adoptByIdAdvice } from "../../../../provider/contracts/driver-texts";
 import { type SettingField, hasEffect } from "../../../../provider/contracts/extension/fields";
 import { losesDeny, onlyLosesAllow } from "../../../../provider/contracts/extension/policy";
 import { risks, settingTable } from "../../../../provider/contracts/extension/setting-table";
@@ -27,7 +28,7 @@ export function unverifiedProblem(
     return undefined;
   return (
     "this change can lose, lock or publish objects, and no ownership record shows that the bucket is still the one " +
-    `that was created; to confirm that it is yours, adopt it with existingBucketId "${Bucket}"`
+    `that was created; to confirm that it is yours, ${adoptByIdAdvice} "${Bucket}"`
   );
 }
 

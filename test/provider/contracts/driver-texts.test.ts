@@ -1,0 +1,21 @@
+import assert from "node:assert/strict";
+import * as texts from "../../../provider/contracts/driver-texts";
+
+describe("the texts that the provider looks for in a driver's error", () => {
+  it("are those that released drivers send", () => {
+    assert.deepEqual(
+      { ...texts },
+      {
+        attemptPrefix: "cannot ",
+        adviceSeparator: "; ",
+        ownerStackPrefix: "stack ",
+        notCreatedByDriver: "not created by this driver",
+        adoptByIdAdvice: "adopt it with existingBucketId",
+        toDeleteDataAdvice: "to delete the data, ",
+        anotherName: "another name",
+        checkCredentialsAdvice: "check the driver's credentials",
+        invalidConfigStatus: 78,
+      },
+    );
+  });
+});
