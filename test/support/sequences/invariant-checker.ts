@@ -8,7 +8,8 @@ import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants, recordOverdue } from "./model/invariants";
-import { isLeftToUser, lineageInvariants } from "./model/lineage";
+import { knownFaults } from "./model/known-faults";
+import { lineageInvariants } from "./model/lineage";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
 import {
@@ -20,7 +21,7 @@ import {
   isConclusive,
   isFullUpdate,
   isLeftInGoneStore,
-  isReported,
+  isLeftToUser,
   wasLost,
   type Address,
   type Command,
@@ -143,19 +144,18 @@ export class InvariantChecker {
     this.#recordChanges(stack.name, run);
     recordHazards(run);
     for (const key of this.#keys.values()) {
-      key.isLeftToUser ||= isLeftToUser(run, key);
+      key.isLeftToUser ||= isLeftToUser(run, key.accessKeyId);
       if (key.stack === stack.name && canFind(keyLocations, key)) key.isOrphaned = false;
     }
     recordPolicies(run);
     for (const account of after.accounts) {
       // The user now knows about the account and must delete it.
       // If the run fails after it has given up an account in a lost store, the Secret can still have that key.
+      const [, name] = partsOf(account);
       const isAbandoned =
-        isLeftInGoneStore(run, partsOf(account)[1]) ||
-        (isReported(run, account) && !keyLocations.some(({ key }) => key.account === account));
-      const isLeftByMove = result.output.includes(
-        `has moved, and the keys of account ${partsOf(account)[1]} `,
-      );
+        isLeftInGoneStore(run, name) ||
+        (isLeftToUser(run, name) && !keyLocations.some(({ key }) => key.account === account));
+      const isLeftByMove = result.output.includes(`has moved, and the keys of account ${name} `);
       if (
         isAbandoned &&
         (isConclusive(run) || command.confirmsLoss || isLeftByMove) &&
@@ -194,8 +194,12 @@ export class InvariantChecker {
     return { ...(await observeStores(this.stores)), secrets: await this.#secrets(), rights: new Map() };
   }
 
-  /** The stack has imported an older state, which knows nothing of the changes since. */
-  recordImport(stack: StackModel): void {
+  /**
+   * The stack has imported an older state, which knows nothing of the changes since.
+   *
+   * @param exported The buckets when that state was exported, without those whose settings it did not know then.
+   */
+  recordImport(stack: StackModel, exported: Observation["buckets"]): void {
     const { accounts, buckets } = this.observation;
     const known = this.keyLocations(stack, stack.state).filter(({ place }) => place !== "Secret");
     for (const { key } of known) {
@@ -211,10 +215,14 @@ export class InvariantChecker {
       if (this.creators.get(account) === stack.name && !known.some(({ key }) => key.account === account))
         this.creators.delete(account);
     }
-    for (const address of buckets.keys()) {
-      stack.drifted.add(address);
+    stack.drifted.clear();
+    for (const [address, { documents }] of buckets) {
+      if (!isDeepStrictEqual(documents, exported.get(address)?.documents)) stack.drifted.add(address);
       // To this state, a bucket that the administrator has created since is one that was restored in place.
-      if (!this.creators.has(address) && declarationsFor(address, stack.inForce, stack.state).length > 0)
+      if (
+        knownFaults.namesakeCountsAsOwn.explains(this.creators.get(address)) &&
+        declarationsFor(address, stack.inForce, stack.state).length > 0
+      )
         stack.accepted.add(address);
     }
     stack.hazards.clear();
@@ -358,7 +366,7 @@ export class InvariantChecker {
         if (declarationsFor(address, inForce, state).length === 0) continue;
         const isUnseen = name !== actor || (!existed(address) && this.#adoptsByName(name, address));
         if (isUnseen) drifted.add(address);
-        if (actor === undefined && !existed(address)) accepted.add(address);
+        if (knownFaults.namesakeCountsAsOwn.explains(actor) && !existed(address)) accepted.add(address);
       }
     }
   }

@@ -3,7 +3,7 @@ import type { Invocation, StackExecutor, StateResource } from "./executors/execu
 import type { ApplicationKind } from "./holders/fake-application";
 import { secretOf } from "./holders/key-history";
 import type { Timeline } from "./holders/timeline";
-import { existingData, existingPrefix } from "./model/adopted-secrets";
+import { existingData, existingPrefix, pathOf } from "./model/adopted-secrets";
 import { declarationsOf, workloadName } from "./model/declarations";
 import {
   accessAt,
@@ -29,6 +29,7 @@ import {
   type Address,
   type Command,
   type Key,
+  type Observation,
   type Run,
   type StackModel,
   type StackName,
@@ -42,7 +43,9 @@ import type { InvariantChecker } from "./invariant-checker";
 /** What follows a failed command. A retry that fails too is followed by a revert. */
 export type Reaction = "revert" | "retry" | "edit";
 
-interface Backup extends Pick<StackModel, "state" | "inForce"> {
+interface Backup extends Pick<StackModel, "state" | "inForce" | "hasTargeted"> {
+  /** The buckets whose settings the state knows, as they were then. */
+  readonly buckets: Observation["buckets"];
   readonly restore: () => Promise<void>;
 }
 
@@ -53,8 +56,6 @@ export class Session {
   hasRun = false;
   /** Something has happened since this stack's last command. */
   #hasNews = true;
-  /** The state is an imported one, so a revert returns to its program and not to what is deployed. */
-  #isStateOld = false;
   /** The states after the complete updates of this deployment, oldest first. */
   #backups: Backup[] = [];
   /** The state that the last import has overwritten. */
@@ -74,8 +75,11 @@ export class Session {
       accepted: new Set<Address>(),
       retained: new Set<Address>(),
       overdue: new Set<Address>(),
+      forgottenSecrets: new Set<string>(),
+      hasImported: false,
+      hasTargeted: false,
     };
-    this.model = { name, program, inForce: [], state: [], hasImported: false, ...memory, hazards: new Map() };
+    this.model = { name, program, inForce: [], state: [], ...memory, hazards: new Map() };
     checker.stacks.push(this.model);
   }
 
@@ -123,7 +127,8 @@ export class Session {
       state: model.state,
       keyLocations: checker.keyLocations(model, model.state),
     };
-    const wasComplete = model.inForce.length === 1 && !this.#isStateOld;
+    // After an import, a revert returns to the imported program and not to what is deployed.
+    const wasComplete = model.inForce.length === 1 && !model.hasImported;
     // Repeating `--replace` would replace the resource twice.
     const repeated = {
       command: command.command,
@@ -162,7 +167,7 @@ export class Session {
     }
     const { status } = run.result;
     if (status === "killed" || (status === "failed" && (command.wrongShell || then === "retry"))) {
-      const rejected = mayRepeat && !hasFault ? { status, after: run.after } : undefined;
+      const rejected = mayRepeat && !hasFault ? { ...run.result, after: run.after } : undefined;
       const first = goBack ? await this.#runWithoutFault(repeated, goBack) : rejected;
       const retries = first && { ...first, before: start.before };
       run = await this.#runOnce(repeated, { retries });
@@ -188,11 +193,7 @@ export class Session {
     const backup = this.#backups.slice(0, -1).at(-age);
     const programs = [this.program, ...this.model.inForce, ...(backup?.inForce ?? [])];
     if (backup === undefined || programs.some(({ store }) => store !== this.program.store)) return false;
-    this.#beforeImport = {
-      state: this.model.state,
-      inForce: this.model.inForce,
-      restore: this.executor.backUp(),
-    };
+    this.#beforeImport = this.#backUp();
     await this.#import(backup);
     const command = destroys
       ? ({ command: "destroy" } as const)
@@ -203,7 +204,7 @@ export class Session {
   /** Takes back the last import. @returns False if an update has completed since. */
   async importNewerState(): Promise<boolean> {
     const newer = this.#beforeImport;
-    if (newer === undefined || !this.#isStateOld) return false;
+    if (newer === undefined || !this.model.hasImported) return false;
     this.#beforeImport = undefined;
     await this.#import(newer);
     return true;
@@ -221,18 +222,26 @@ export class Session {
     return true;
   }
 
-  async #import({ restore, state, inForce }: Backup): Promise<void> {
+  #backUp(): Backup {
+    const { state, inForce, hasTargeted, drifted } = this.model;
+    const known = [...this.checker.observation.buckets].filter(([address]) => !drifted.has(address));
+    return { state, inForce, hasTargeted, buckets: new Map(known), restore: this.executor.backUp() };
+  }
+
+  async #import({ restore, buckets, ...imported }: Backup): Promise<void> {
     await restore();
-    Object.assign(this.model, { state, inForce, hasImported: true });
-    this.checker.recordImport(this.model);
-    this.#isStateOld = true;
+    const { state, forgottenSecrets } = this.model;
+    for (const path of state.map(pathOf)) forgottenSecrets.add(path);
+    for (const path of imported.state.map(pathOf)) forgottenSecrets.delete(path);
+    Object.assign(this.model, imported, { hasImported: true });
+    this.checker.recordImport(this.model, buckets);
     this.#hasNews = true;
   }
 
   /** Returns to the program of the last complete update but one, with the aliases and the store that this needs. */
   revertUpdate(): Promise<boolean> | false {
     const [earlier] = this.#backups.at(-2)?.inForce ?? [];
-    if (earlier === undefined || this.model.inForce.length > 1 || this.#isStateOld) return false;
+    if (earlier === undefined || this.model.inForce.length > 1 || this.model.hasImported) return false;
     const { renames } = this.program;
     const isEdited = this.edit((program) => {
       for (const key of Object.keys(program)) Reflect.deleteProperty(program, key);
@@ -244,7 +253,7 @@ export class Session {
   /** Applies the pending edits. @returns True if the program is then deployed as it was declared. */
   async deploy(): Promise<boolean> {
     const { program } = this;
-    const isApplied = () => isDeepStrictEqual(this.model.inForce, [program]) && !this.#isStateOld;
+    const isApplied = () => isDeepStrictEqual(this.model.inForce, [program]) && !this.model.hasImported;
     const runs = this.checker.runs.length;
     if (!isApplied()) await this.run({ command: "up", skipPreview: true });
     this.hasRun = this.checker.runs.length > runs;
@@ -476,10 +485,10 @@ export class Session {
   async #runWithoutFault(command: Command, goBack: () => Promise<void>) {
     const goForward = this.#snapshot();
     await goBack();
-    const { status } = await this.executor.run(this.#invocation(command, {}));
+    const result = await this.executor.run(this.#invocation(command, {}));
     const after = await this.checker.read();
     await goForward?.();
-    return { status, after };
+    return { ...result, after };
   }
 
   async #runOnce(
@@ -513,14 +522,14 @@ export class Session {
       !isDeepStrictEqual(comparable(model.state), comparable(stateAfter)) ||
       !isDeepStrictEqual(run.before, run.after);
     model.state = stateAfter;
+    model.hasTargeted ||= command.target !== undefined;
     const empty = withoutResources(model.program);
     if (isFullUpdate(run)) {
-      model.inForce = [model.program];
-      this.#isStateOld = false;
-      this.#backups.push({ state: stateAfter, inForce: model.inForce, restore: this.executor.backUp() });
+      Object.assign(model, { inForce: [model.program], hasImported: false, hasTargeted: false });
+      this.#backups.push(this.#backUp());
     } else if (command.command === "destroy" && result.status === "succeeded") {
       this.#backups = [];
-      Object.assign(model, { inForce: [], program: empty });
+      Object.assign(model, { inForce: [], program: empty, hasImported: false, hasTargeted: false });
     } else if (command.command !== "refresh" && (hadEffect || result.status !== "failed")) {
       const [applied = empty, ...partial] = model.inForce;
       model.inForce = [applied, ...partial, command.command === "up" ? model.program : applied];

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { StateResource } from "../executors/executor";
 import type { Secrets } from "../stores/test-cluster";
+import { knownFaults } from "./known-faults";
 import { accessesOf, namespaceOf } from "./program";
 import { isConclusive, type Run } from "./world";
 
@@ -44,8 +45,8 @@ export const adoptionInvariants: Readonly<Record<string, (run: Run) => Iterable<
       if (!Object.values(backup ?? {}).every(isForeign))
         yield `the backup of ${path} has a component's value`;
       if (!isConclusive(run) || stateAfter.some((entry) => pathOf(entry) === path)) continue;
-      // An imported state can lack a Secret that a later update adopted.
-      const isOutOfReach = stack.hasImported || !path.startsWith(stack.name);
+      const isOutOfReach =
+        knownFaults.importOrphansSecret.explains(run, path) || !path.startsWith(stack.name);
       if (isOutOfReach && isDeepStrictEqual(data, earlier)) continue;
       if (!isDeepStrictEqual(data, foreign)) yield `${path} was released with ${JSON.stringify(data)}`;
       if (after.secrets.has(path) && Object.keys(foreign).length === 0) yield `${path} remains, and is empty`;
@@ -91,6 +92,6 @@ function foreignValues(secrets: Secrets, path: string): Data {
   return Object.fromEntries(entries.filter(([, value]) => isForeign(value)));
 }
 
-function pathOf({ outputs }: StateResource): string {
+export function pathOf({ outputs }: StateResource): string {
   return [outputs["namespace"], outputs["name"]].join("/");
 }

@@ -4,6 +4,7 @@ import type { KeyEvents, OldKey } from "../holders/key-history";
 import { accountOf, type Ending } from "../holders/timeline";
 import { isForeign } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
+import { knownFaults } from "./known-faults";
 import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
@@ -53,10 +54,11 @@ export const keyInvariants: Readonly<Record<string, (run: Run) => Iterable<strin
 
   *"a waiting key has no access to the bucket of a stranger"(run) {
     const waiting = waitingAccounts(run.stack.state);
-    for (const [{ accessKeyId, lostBuckets }, rights] of run.before.rights) {
-      if (!waiting.includes(accessKeyId)) continue;
+    for (const [key, rights] of run.before.rights) {
+      if (!waiting.includes(key.accessKeyId)) continue;
       for (const address of Object.keys(rights) as Address[])
-        if (!mayUse(run, address) && !lostBuckets.has(address)) yield `${accessKeyId} can use ${address}`;
+        if (!mayUse(run, address) && !knownFaults.oldKeyOpensNewBucket.explains(key, address))
+          yield `${key.accessKeyId} can use ${address}`;
     }
   },
 };

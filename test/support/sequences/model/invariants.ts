@@ -9,15 +9,18 @@ import {
   type BucketSpec,
   hasClaims,
   limits,
+  logicalName,
   losesFilter,
   namespaceOf,
   type Mode,
+  type Named,
   type Slot,
   type Terms,
   withReverseAliases,
   type Program,
 } from "./program";
 import { allNamesWithGap, announcedGaps } from "./gaps";
+import { knownFaults } from "./known-faults";
 import { changesIdentity, isForced, mayBeReplaced, successorOf } from "./replacements";
 import {
   addressOf,
@@ -27,6 +30,7 @@ import {
   hasSecondRole,
   isConclusive,
   isFullUpdate,
+  isLeftToUser,
   isReported,
   mayUse,
   partsOf,
@@ -131,7 +135,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
         if (key.stack === stack.name) {
           if (is.length > was.length && !mayUse(run, address))
             yield `${key.account} got access to ${address}`;
-        } else if (was.join() !== is.join() && !wasLost(address, run) && !key.lostBuckets.has(address)) {
+        } else if (was.join() !== is.join() && !wasLost(address, run)) {
+          if (knownFaults.oldKeyOpensNewBucket.explains(key, address)) continue;
           yield `the rights of ${key.stack}'s key in ${address} changed from [${was.join()}] to [${is.join()}]`;
         }
       }
@@ -222,18 +227,23 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     if (!isConclusive(run)) return;
     const { stack, before, after, creators, keyLocations } = run;
     const inUse = new Set(keyLocations.map(({ key }) => key.account));
-    // `keyInvariants` checks why a key waits.
-    const waiting = run.keys === undefined ? [] : waitingAccounts(run.stateAfter);
+    // `keyInvariants` checks why a key waits. They do not run without Pods, so the run must then warn of the key.
+    const waiting = waitingAccounts(run.stateAfter).filter(
+      (account) =>
+        run.keys !== undefined || run.result.output.includes(`[OldKeyValid] The old account ${account} `),
+    );
     for (const account of after.accounts) {
       if (waiting.includes(partsOf(account)[1])) continue;
       const isOwn = !before.accounts.has(account) || creators.get(account) === stack.name;
-      if (isOwn && !inUse.has(account) && !isReported(run, account)) yield `the account ${account} remains`;
+      if (isOwn && !inUse.has(account) && !isLeftToUser(run, partsOf(account)[1]))
+        yield `the account ${account} remains`;
     }
     for (const [key, rights] of after.rights) {
+      // `lineageInvariants` checks the keys that an import has removed from the state.
       if (key.stack !== stack.name || key.isForgotten || keyLocations.some((handout) => handout.key === key))
         continue;
       if (waiting.includes(key.accessKeyId)) continue;
-      const isOwn = creators.get(key.account) === stack.name && !isReported(run, key.account);
+      const isOwn = creators.get(key.account) === stack.name && !isLeftToUser(run, key.accessKeyId);
       if (isOwn && Object.keys(rights).length > 0) yield `a former key of ${key.account} still works`;
     }
   },
@@ -321,13 +331,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
       // Pulumi gives a provider no chance to reject `--replace`.
       const isRequested = command.replace === later.slot && command.role === undefined;
       const isAllowed = !earlier.protectData && (changesIdentity(earlier, later) || isForced(run, later));
-      // Without a preview, Pulumi deletes an unprotected bucket along with its dependency before it sends a new `Retain`.
-      const isRetainTooLate =
-        !earlier.protectData &&
-        earlier.replaceWith !== undefined &&
-        command.skipPreview === true &&
-        isForced(run, later);
-      return isRetainTooLate || ((isRequested || isAllowed) && later.policy === "Delete");
+      if (knownFaults.retainComesTooLate.explains(run, earlier, later)) return true;
+      return (isRequested || isAllowed) && later.policy === "Delete";
     }
     if (command.command === "destroy") {
       const declared = command.runProgram
@@ -335,9 +340,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
         : undefined;
       return declared?.policy !== "Retain";
     }
-    // `--target` hides the other resources from the provider.
     const users = declarationsFor(address, [stack.program], stack.state);
-    return users.every(({ slot }) => command.target !== undefined && slot !== command.target);
+    return users.every((user) => knownFaults.targetHidesAdopter.explains(run, user));
   });
 }
 
@@ -396,12 +400,13 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
     accessesOf(bucket)
       .filter((access) => continues(access, { name, aliases: [] }))
       .flatMap(({ hasClass, alsoReads, ...terms }) => {
-        const isWarned = !isFullUpdate(run) || /warning: .*class/.test(run.result.output);
+        const isWarned = !isFullUpdate(run) || warnsOfClass(run, terms);
         const possible = (hasClass || bucket.isClaim) && isWarned ? [...key.grantedAs, terms] : [terms];
         const states = isFullUpdate(run)
           ? [run.stateAfter]
           : [run.stack.state, run.stateAfter].flatMap(viewsOf);
-        const sources = isFullUpdate(run) ? [program] : [program, withStoredNames(program)];
+        const isTargeted = run.command.target !== undefined || (run.stack.hasTargeted && !isFullUpdate(run));
+        const sources = isTargeted ? [program, withStoredNames(program)] : [program];
         return states.flatMap((state) =>
           sources.flatMap((source) => {
             const other = bucketIn(source, alsoReads);
@@ -413,6 +418,12 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
         );
       }),
   );
+}
+
+/** True if the run warns that this access differs from its class. That warning has no code. */
+function warnsOfClass({ result }: Run, { name, aliases }: Named): boolean {
+  const warnings = result.output.matchAll(/warning: access (?:\S+\/)?(\S+): differs from its class /g);
+  return [...warnings].some(([, access]) => [name, ...aliases].some((each) => logicalName(each) === access));
 }
 
 /** A resource that `--target` skips passes on the bucket that its state has, whatever name the program gives it. */

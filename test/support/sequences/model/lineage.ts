@@ -1,5 +1,14 @@
 // What a refresh and a destroy must do about the keys that the state and the store disagree on.
-import { isConclusive, isFullUpdate, partsOf, waitingAccounts, type Key, type Run } from "./world";
+import { knownFaults } from "./known-faults";
+import {
+  isConclusive,
+  isFullUpdate,
+  isLeftToUser,
+  partsOf,
+  waitingAccounts,
+  type Key,
+  type Run,
+} from "./world";
 
 /** Each yields its violations. */
 export const lineageInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
@@ -8,11 +17,12 @@ export const lineageInvariants: Readonly<Record<string, (run: Run) => Iterable<s
     if (!isConclusive(run) || (isFullUpdate(run) && command.refresh !== true) || command.unreachable) return;
     const isCurrent = (key: Key) => keyLocations.some((handout) => handout.key === key);
     for (const [key, rights] of after.rights) {
-      if (key.stack !== stack.name || Object.keys(rights).length === 0 || key.isOrphaned) continue;
+      if (key.stack !== stack.name || Object.keys(rights).length === 0) continue;
+      if (knownFaults.importOrphansKey.explains(key)) continue;
       const isListed = isCurrent(key) || waitingAccounts(stateAfter).includes(key.accessKeyId);
       // The tokens of a ServiceAccount also work with its current role.
       if (isListed || (key.role !== undefined && !after.roles.has(key.account))) continue;
-      if (key.isRevived || !(key.isLeftToUser || isLeftToUser(run, key)))
+      if (key.isRevived || !(key.isLeftToUser || isLeftToUser(run, key.accessKeyId)))
         yield `a key of ${key.account} still works`;
     }
     for (const { key, access, place } of keyLocations) {
@@ -31,9 +41,9 @@ export const lineageInvariants: Readonly<Record<string, (run: Run) => Iterable<s
       if (
         works &&
         listed === undefined &&
-        !key.isOrphaned &&
+        !knownFaults.importOrphansKey.explains(key) &&
         !key.isLeftToUser &&
-        !isLeftToUser({ result }, key)
+        !isLeftToUser({ result }, key.accessKeyId)
       )
         yield `it omits ${key.account}`;
       if (!keyLocations.some((handout) => handout.key === key) || key.lostBuckets.size > 0) continue;
@@ -51,13 +61,3 @@ export const lineageInvariants: Readonly<Record<string, (run: Run) => Iterable<s
     }
   },
 };
-
-/** True if a warning asks the user to delete the key's account. */
-export function isLeftToUser({ result }: Pick<Run, "result">, { accessKeyId }: Key): boolean {
-  return result.output
-    .split("\n")
-    .some(
-      (line) =>
-        line.includes(accessKeyId) && /delete (it|them|the accounts?) (in the store|there)/i.test(line),
-    );
-}

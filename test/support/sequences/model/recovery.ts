@@ -1,6 +1,6 @@
 import { decodeState } from "../../../../provider/pulumi/state-properties";
-import { continues, declaredSettings, type BucketSpec } from "./program";
-import { isForced } from "./replacements";
+import { knownFaults } from "./known-faults";
+import { continues, declaredSettings } from "./program";
 import { hazardsOf } from "./settings";
 import {
   declarationsFor,
@@ -22,7 +22,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     // The failed update itself may have deleted what its program asked to delete. Only a Secret or a key can return.
     for (const address of reverts.before.buckets.keys()) {
       const survived = !reverts.failed.some((failed) => wasLost(address, failed));
-      if (survived && wasLost(address, run) && !isDiscardedByRevert(run, address))
+      if (survived && wasLost(address, run) && !mayBeDeletedByRevert(run, address))
         yield `${address} lost its objects`;
     }
     const isComplete = result.status === "succeeded";
@@ -53,7 +53,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     const { retries: first, before, after } = run;
     if (first === undefined) return;
     // Pods that stopped the first attempt can leave before the retry, which then reaches the deletes.
-    const wasHeldUp = (run.keys?.holdersBefore.length ?? 0) > 0 && first.status !== "succeeded";
+    const wasHeldUp = first.status === "failed" && first.output.includes("[OldKeyHeld]");
     for (const address of wasHeldUp ? [] : first.before.buckets.keys()) {
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
@@ -93,26 +93,11 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
   },
 };
 
-/**
- * The two cases in which docs/deletion.md lets a revert delete data, both only under `Delete` with `protectData: false`:
- * the failed update has declared an existing bucket again, or the revert replaces the resource that `replaceWith` names.
- */
-function isDiscardedByRevert(run: Run, address: Address): boolean {
-  const { stack, reverts } = run;
-  const isDisposable = ({ policy, protectData }: BucketSpec) => policy === "Delete" && !protectData;
+function mayBeDeletedByRevert(run: Run, address: Address): boolean {
   // The user had asked for this deletion before the failed update, and only a lost store has delayed it.
-  if (stack.overdue.has(address)) return true;
-  const wanted = declarationsFor(address, stack.inForce.slice(0, 1), reverts?.state ?? []);
-  if (wanted.length === 0)
-    return declarationsFor(address, stack.inForce.slice(1), stack.state).some(isDisposable);
-  // Without `emptyOnDelete` the revert stops, and its advice must keep the data.
-  return declarationsFor(address, [stack.program], stack.state).some(
-    (bucket) =>
-      isDisposable(bucket) &&
-      bucket.settings.includes("empty") &&
-      bucket.replaceWith !== undefined &&
-      isForced(run, bucket),
-  );
+  if (run.stack.overdue.has(address)) return true;
+  const { revertOfTakeover, revertTriggersReplaceWith } = knownFaults;
+  return revertOfTakeover.explains(run, address) || revertTriggersReplaceWith.explains(run, address);
 }
 
 /**

@@ -85,7 +85,12 @@ export interface StackModel {
   /** The program of the last `destroy --run-program`, whose aliases stay in the state if the destroy fails. */
   destroyedWith?: Program;
   state: readonly StateResource[];
+  /** The state is an imported one, and no update of the whole program has succeeded since. */
   hasImported: boolean;
+  /** An update with `--target` has run since the last update of the whole program. */
+  hasTargeted: boolean;
+  /** The Secrets, as `<namespace>/<name>`, that an import has removed from the state. */
+  readonly forgottenSecrets: Set<string>;
   /** Buckets whose settings somebody else has changed since the last refresh. */
   readonly drifted: Set<Address>;
   /** The administrator's replacements for the stack's buckets: restored in place, or in a store that the user accepted. */
@@ -150,7 +155,7 @@ export interface Run {
   /** Only in a sequence with fake Pods. */
   readonly keys: KeyEvents | undefined;
   /** For a retry: the first attempt, as it would have ended without an injected fault. */
-  readonly retries?: (Change & Pick<Result, "status">) | undefined;
+  readonly retries?: (Change & Pick<Result, "status" | "output">) | undefined;
   /** For the revert to a program that was applied completely: the situation then, and the runs that failed since. */
   readonly reverts?:
     | (Pick<Run, "before" | "keyLocations"> & Pick<StackModel, "state"> & { readonly failed: readonly Run[] })
@@ -173,10 +178,17 @@ export function isAccountOf(account: string, access: string): boolean {
   return account.includes(access.slice(0, 33));
 }
 
-/** True if a warning names the bucket or account. */
+/** True if a warning names the bucket. */
 export function isReported({ result }: Pick<Run, "result">, address: Address): boolean {
   const [, name] = partsOf(address);
   return result.output.split("\n").some((line) => line.includes("warning: ") && line.includes(name));
+}
+
+/** True if a warning about a key that stays behind asks the user to delete this account. */
+export function isLeftToUser({ result }: Pick<Run, "result">, account: string): boolean {
+  const asks =
+    /warning: .*\[(UntrackedKey|StoreGone|WrongStore)\] .*[dD]elete (it|the accounts?) (in the store|there)/;
+  return result.output.split("\n").some((line) => line.includes(account) && asks.test(line));
 }
 
 /** True if the run says that it has not revoked the account, because its store is gone. */

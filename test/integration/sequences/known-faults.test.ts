@@ -1,0 +1,50 @@
+import assert from "node:assert/strict";
+import { readFileSync } from "node:fs";
+import * as path from "node:path";
+import type { Executor } from "../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../support/sequences/executors/simulated";
+import { SequenceHarness } from "../../support/sequences/harness";
+import { knownFaults } from "../../support/sequences/model/known-faults";
+import { parseSequence } from "../../support/sequences/sequence";
+import { failureText, worstFinding } from "../../support/sequences/shrink";
+
+/** The first sentence of each entry in the first list under "Known faults". An entry without a bold one is kept whole. */
+function documentedFaults(): string[] {
+  const page = readFileSync(path.join(__dirname, "../../../docs/development/what-is-tested.md"), "utf8");
+  const [, list = ""] = /^## Known faults$.*?\n\n(- .*?)\n\n/ms.exec(page) ?? [];
+  return list.split("\n").map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
+}
+
+describe("the known faults that the sequences accept", function () {
+  this.timeout(180_000);
+  const harness = new SequenceHarness("memory");
+  let executor: Executor;
+
+  before(async () => {
+    executor = await simulatedExecutor({ sharesDrivers: false });
+  });
+
+  after(async () => {
+    await executor.stop();
+    await harness.stop();
+  });
+
+  it('are those that the manual lists under "Known faults"', () => {
+    const entries = new Set(Object.values(knownFaults).map(({ entry }) => entry));
+    assert.deepEqual(documentedFaults().sort(), [...entries].sort());
+  });
+
+  // If the second run finds no harm, the product has lost the fault. Delete its exemption and its entry then.
+  for (const [name, fault] of Object.entries(knownFaults)) {
+    it(`include ${name}, whose sequence does harm without the exemption`, async () => {
+      const run = () => harness.run(parseSequence(fault.sequence), executor, { follows: () => false });
+      const accepted = await run();
+      assert.equal(worstFinding(accepted), undefined, failureText(accepted, "memory"));
+
+      const { explains } = fault;
+      Object.assign(fault, { explains: () => false });
+      const { failure } = await run().finally(() => Object.assign(fault, { explains }));
+      assert.match(failure?.message ?? "no harm", /^Violated: /);
+    });
+  }
+});

@@ -1,0 +1,111 @@
+// Every exemption that lets a run lose an object, widen access or forget a key. Each names its entry under "Known faults"
+// in docs/development/what-is-tested.md, and has a sequence that fails without it. known-faults.test.ts checks both.
+import type { BucketSpec } from "./program";
+import { isForced } from "./replacements";
+import { declarationsFor, type Address, type Key, type Run, type StackName } from "./world";
+
+interface KnownFault {
+  /** The bold sentence that starts the entry. */
+  readonly entry: string;
+  /** A sequence that shows the fault on fake stores. */
+  readonly sequence: string;
+  /** True if this fault explains what an invariant has found. */
+  readonly explains: (...facts: never[]) => boolean;
+}
+
+export const knownFaults = {
+  namesakeCountsAsOwn: {
+    entry: "An update treats a bucket without an ownership record as its own.",
+    sequence: `minio minio
+      staging add slot=a bucket=photos access=rw; staging up; staging admin-delete slot=a
+      staging admin-create bucket=photos; staging rotate slot=a; staging up`,
+    /** @param creator The stack that has created the bucket, if any. */
+    explains: (creator: StackName | undefined) => creator === undefined,
+  },
+
+  oldKeyOpensNewBucket: {
+    entry: "An old key opens a new bucket of the same name.",
+    sequence: `minio minio
+      staging add slot=a bucket=photos access=rw; staging up; staging admin-delete slot=a
+      production add slot=a bucket=photos; production up`,
+    explains: (key: Key, address: Address) => key.lostBuckets.has(address),
+  },
+
+  targetHidesAdopter: {
+    entry: "`--target` and `--exclude` can delete a bucket that the same stack has adopted.",
+    sequence: `minio minio
+      staging add slot=a bucket=photos delete=emptying; staging up; staging adopt slot=b bucket=photos; staging up
+      staging remove slot=a; staging up-target slot=a`,
+    /** @param user A declaration that still uses the deleted bucket. */
+    explains: ({ command: { target } }: Run, user: BucketSpec) =>
+      target !== undefined && user.slot !== target,
+  },
+
+  importOrphansKey: {
+    entry: "The import of an older state can leave a key valid without a warning.",
+    sequence: `minio minio
+      staging add slot=a; staging up; staging toggle-access slot=a mode=rw; staging up
+      staging import-and-destroy age=1`,
+    explains: (key: Key) => key.isOrphaned === true,
+  },
+
+  importOrphansSecret: {
+    entry: "The import of an older state can leave a key valid without a warning.",
+    sequence: `minio minio
+      staging add slot=b; staging up; staging add slot=a app; staging toggle-adopted-secret slot=a; staging up
+      staging import-and-destroy age=1`,
+    /** @param path An adopted Secret that still has a component's key. */
+    explains: ({ stack }: Run, path: string) => stack.forgottenSecrets.has(path),
+  },
+
+  retainComesTooLate: {
+    entry: "A switch to `Retain` comes too late if `replaceWith` replaces the bucket in the same update.",
+    sequence: `minio minio
+      staging add slot=a bucket=photos delete=emptying unprotected; staging add slot=b delete=emptying unprotected
+      staging replace-with slot=b of=a; staging up
+      staging change-parameter slot=a parameter=unversioned; staging toggle-policy slot=b; staging up skip-preview`,
+    // Without a preview, Pulumi deletes the bucket along with its dependency before it sends the new policy.
+    explains: (run: Run, earlier: BucketSpec, later: BucketSpec) =>
+      isDisposable(earlier) &&
+      earlier.replaceWith !== undefined &&
+      run.command.skipPreview === true &&
+      isForced(run, later),
+  },
+
+  revertOfTakeover: {
+    entry: "The revert of a takeover can delete the bucket.",
+    sequence: `minio minio
+      staging add slot=b access=wo; staging up; production add slot=a bucket=photos; production up
+      staging admin-delete slot=b; staging take-ownership slot=c unprotected bucket=photos from=owner delete=emptying
+      staging rotate slot=b; staging up-accepting-store`,
+    // Only the failed update has declared the bucket, although it existed before.
+    explains: (run: Run, address: Address) =>
+      !wasDeclaredBeforeFailure(run, address) &&
+      declarationsFor(address, run.stack.inForce.slice(1), run.stack.state).some(isDisposable),
+  },
+
+  revertTriggersReplaceWith: {
+    entry: "A revert that triggers `replaceWith` can delete the bucket.",
+    sequence: `minio minio
+      staging add slot=a; staging add slot=b unprotected delete=emptying; staging replace-with slot=b of=a; staging up
+      staging change-parameter slot=a parameter=unversioned; staging up-in-outage at=2 then=revert`,
+    // Without `emptyOnDelete` the revert stops, and its advice must keep the data.
+    explains: (run: Run, address: Address) =>
+      wasDeclaredBeforeFailure(run, address) &&
+      declarationsFor(address, [run.stack.program], run.stack.state).some(
+        (bucket) =>
+          isDisposable(bucket) &&
+          bucket.settings.includes("empty") &&
+          bucket.replaceWith !== undefined &&
+          isForced(run, bucket),
+      ),
+  },
+} satisfies Record<string, KnownFault>;
+
+function isDisposable({ policy, protectData }: BucketSpec): boolean {
+  return policy === "Delete" && !protectData;
+}
+
+function wasDeclaredBeforeFailure({ stack, reverts }: Run, address: Address): boolean {
+  return declarationsFor(address, stack.inForce.slice(0, 1), reverts?.state ?? []).length > 0;
+}
