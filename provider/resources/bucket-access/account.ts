@@ -61,7 +61,12 @@ export interface GrantedAccount extends IssuedCredentials {
    * The parameters and actions with which the account was granted, if its class had been edited and the inputs still
    * had the older copy. `outputsOf` stores them instead of that copy.
    */
-  terms?: Omit<ClassTerms, "authenticationType">;
+  terms?: Omit<ClassTerms, "authenticationType"> & Pick<GrantedAccount, "__hasNewerTerms">;
+  /**
+   * The grant read its class from the cluster, and found other values than the stack had stored. The next refresh updates
+   * the stored class and removes this mark. That changes the outputs, so the refresh also copies them into the inputs.
+   */
+  __hasNewerTerms?: true;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
   /** See `adoptionTime` in adopted-key.ts. */

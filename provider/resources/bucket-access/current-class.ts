@@ -56,6 +56,7 @@ export async function currentTerms(ctx: RunContext, inputs: CheckedInputs): Prom
     parameters,
     ...(sameValue(inputs.policyActions, policyActions) ? {} : { policyActions }),
     ...(terms.secretParameters === true ? { secretParameters: true } : {}),
+    ...(current !== undefined && "kind" in current ? ({ __hasNewerTerms: true } as const) : {}),
   };
   maskParameters(ctx, { ...inputs, ...result });
   requireModesWithinClass({ ...inputs, ...result });
@@ -83,7 +84,7 @@ export function withCheckedTerms(olds: AccessOutputs, news: AccessInputs): Acces
  */
 export function withGrantedTerms(olds: AccessOutputs, news: AccessInputs): AccessInputs {
   if (!isSameClass(olds, news) || sameTerms(olds, news)) return news;
-  const inputs = { ...news };
+  const inputs = { ...news, ...select(olds, ["__hasNewerTerms"]) };
   keepClassCopy(olds, inputs, "bucketAccessClassName", classInputs);
   requireModesWithinClass(inputs);
   return inputs;

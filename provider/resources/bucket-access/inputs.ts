@@ -128,3 +128,12 @@ export const inputKeys = [
   ...secretOptionNames,
   "objects",
 ] as const satisfies readonly (keyof AccessInputs)[];
+
+export const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
+
+/** Accepts any capitalization of the type, because the examples of several drivers use `KEY` or `key`. */
+export function normalizeAuthenticationType(type: AuthenticationType | undefined): AuthenticationType {
+  if (type === undefined) return "Key";
+  if (typeof type !== "string") return type;
+  return authenticationTypes.find((known) => known.toLowerCase() === type.toLowerCase()) ?? type;
+}

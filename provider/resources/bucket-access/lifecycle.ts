@@ -272,6 +272,7 @@ export async function read(
   const outputs: AccessOutputs = { ...outputsOf(props, props), drift: driftOf(ctx, seen), ...kept };
   if (props.secretData === undefined) delete outputs.secretData;
   delete outputs.keyRejected;
+  delete outputs.__hasNewerTerms;
   const observed = await observeInRefresh(ctx, props);
   if (await isKeyRejected(ctx, props)) {
     outputs.keyRejected = true;

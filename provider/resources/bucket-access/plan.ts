@@ -9,9 +9,9 @@ import {
 import { warnOfUnseenPods } from "./adopted-key";
 import { nameAccount } from "./naming";
 import { rotationProblem, type Rotation } from "./rotation";
-import type { AccessInputs } from "./inputs";
+import { authenticationTypes, normalizeAuthenticationType, type AccessInputs } from "./inputs";
 import { newTokenFile, requestedAccount, type AccessHistory } from "./state";
-import { protocols, type AuthenticationType } from "../../contracts/contract";
+import { protocols } from "../../contracts/contract";
 import { contractProblem } from "../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../contracts/registry";
 import {
@@ -38,7 +38,7 @@ import type { RunContext } from "../../run/context";
 import { permissionsProblem } from "../../contracts/cosi-2020-07/permissions";
 import { checkEnforcedRights, keyPrefixOf } from "./enforced-rights";
 import { checkAdditionalBuckets } from "./additional-buckets";
-import { classInputs, warnOfClassDrift } from "./class-drift";
+import { classInputs, declaredTerms } from "./class-drift";
 import { recordClass } from "./current-class";
 import { secretOptionNames, validateSecretOptions, type ExpectedCredentials } from "./secret-data";
 import { LayoutError } from "./secret-layouts";
@@ -46,8 +46,6 @@ import { storeBucketNameProblem } from "./store-bucket-name";
 import { checkServiceAccount, keepServiceAccount } from "./service-account";
 import type { AccessObjects } from "../../lifecycle/model";
 import { replacedTerms, warnOfGainedRights } from "../gained-rights";
-
-const authenticationTypes: readonly AuthenticationType[] = ["Key", "IAM"];
 
 /**
  * Validates the inputs and applies defaults, preserving stored values.
@@ -98,13 +96,12 @@ export function check(
   // restart its Pods.
   const tokenFile = isNew(history) ? newTokenFile(inputs, history.options) : olds.tokenFile;
   if (tokenFile !== undefined) inputs.tokenFile = tokenFile;
-  const declared = {
-    ...select(news, classInputs),
-    authenticationType: normalizeAuthenticationType(news.authenticationType),
-  };
-  warnOfClassDrift(ctx, olds, inputs, declared);
   if (!keepsDriver)
-    recordClass(record, inputs, liveClass ?? { ...declared, ...select(news, ["secretParameters"]) });
+    recordClass(
+      record,
+      inputs,
+      liveClass ?? { ...declaredTerms(news), ...select(news, ["secretParameters"]) },
+    );
   checkAdditionalBuckets(ctx, failures, olds, inputs, news.driver.seed);
   checkEnforcedRights(ctx, failures, inputs);
   // The inputs can have an outdated copy of a class in the cluster. The grant compares its current values.
@@ -342,13 +339,6 @@ function keepBucket(olds: Partial<AccessInputs>, inputs: AccessInputs): void {
   if (!containsUnknown(inputs.bucketInfo)) return;
   if (olds.bucketInfo === undefined) delete inputs.bucketInfo;
   else inputs.bucketInfo = olds.bucketInfo;
-}
-
-/** Accepts any capitalization of the type, because the examples of several drivers use `KEY` or `key`. */
-function normalizeAuthenticationType(type: AuthenticationType | undefined): AuthenticationType {
-  if (type === undefined) return "Key";
-  if (typeof type !== "string") return type;
-  return authenticationTypes.find((known) => known.toLowerCase() === type.toLowerCase()) ?? type;
 }
 
 /** Validates the values that cosi-2020-07 sends in its permissions map. */

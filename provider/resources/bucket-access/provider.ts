@@ -15,7 +15,7 @@ import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
 import { requireSameCluster, requireSecretTarget } from "../secret-target";
 import { keepSecretName } from "../restored-secret";
-import { classInputs } from "./class-drift";
+import { classInputs, warnOfClassDrift } from "./class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./current-class";
 import { diff, renewsCredentials } from "./diff";
 import type { AccessInputs } from "./inputs";
@@ -41,6 +41,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     async diff(_id, olds, news, step) {
       const result = { ...(await diff(ctx, withCheckedTerms(olds, news), news, step)) };
       if (step.reason !== "program") return result;
+      warnOfClassDrift(ctx, olds, news, step.history);
       await warnOfCutOff(ctx, ctx.accesses.at(step.history), news.rotation);
       if ((olds.retiredAccounts ?? olds.__replaces) !== undefined && !result.replaces?.length) {
         const isKeyDue = await announceWaitingKeys(ctx, { ...accountOf(ctx, olds), rotation: news.rotation });

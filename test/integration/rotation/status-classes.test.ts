@@ -47,26 +47,47 @@ describe("pulumi-cosi status after an edit of a class in direct mode, with a sim
     await expect("0 ok");
   }
 
-  it("reports a BucketAccess that can still write, until it is rotated", async () => {
-    await otherStack("cosi", [
+  const namedClassAccess = (rotation: object) => [
+    declare("objectstorage.BucketClaim", "photos", {
+      namespace,
+      driver,
+      bucketClassName: "gold",
+      protocols: ["S3"],
+    }),
+    declare("objectstorage.BucketAccess", "app", {
+      namespace,
+      bucketClaim: { $resource: "photos" },
+      bucketAccessClassName: "keys",
+      credentialsSecretName: "app",
+      rotation,
+    }),
+  ];
+  const deployClasses = (parameters?: object) =>
+    otherStack("cosi", [
       declare("objectstorage.BucketClass", "gold", { driver }),
-      declare("objectstorage.BucketAccessClass", "keys", { driver, authenticationType: "Key" }),
+      declare("objectstorage.BucketAccessClass", "keys", { driver, authenticationType: "Key", parameters }),
     ]);
-    await narrowAndRotate(bucketAccessClassKind, { accessMode: "ro" }, (rotation) => [
-      declare("objectstorage.BucketClaim", "photos", {
-        namespace,
-        driver,
-        bucketClassName: "gold",
-        protocols: ["S3"],
-      }),
-      declare("objectstorage.BucketAccess", "app", {
-        namespace,
-        bucketClaim: { $resource: "photos" },
-        bucketAccessClassName: "keys",
-        credentialsSecretName: "app",
-        rotation,
-      }),
-    ]);
+
+  it("reports a BucketAccess that can still write, until it is rotated", async () => {
+    await deployClasses();
+    await narrowAndRotate(bucketAccessClassKind, { accessMode: "ro" }, namedClassAccess);
+  });
+
+  it("agrees with the warning of an update, after a rotation has applied a wider class [DATA-014]", async () => {
+    const path = `/apis/${bucketAccessClassKind.apiVersion}/${bucketAccessClassKind.plural}/keys`;
+    const setMode = (accessMode: string) => cluster().request("PATCH", path, { parameters: { accessMode } });
+    const warns = async (refresh: boolean) =>
+      (await up(namedClassAccess({ trigger: 2 }), { refresh })).includes("differs from its class keys");
+    await deployClasses({ accessMode: "ro" });
+    await up(namedClassAccess({ trigger: 1 }));
+    await setMode("rw");
+    await up(namedClassAccess({ trigger: 2 }));
+    // Until the refresh, the stack's copy of the class is still read-only.
+    assert.deepEqual([await warns(false), await warns(true), await warns(false)], [false, false, false]);
+    await expect("0 ok");
+    await setMode("ro");
+    assert.deepEqual([await warns(true), await warns(false)], [true, true]);
+    await expect("1 wider than class");
   });
 
   it("reports an ObjectBucketClaim, but not the right that its additionalConfig adds", async () => {

@@ -6,13 +6,26 @@ import { bucketAccessProvider, deploymentAccessProvider } from "../../../support
 import { beginRun, inCurrentRun } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 
-/** The warnings of a preview after the program changed. */
-async function warnings(provider: unknown, program: Properties, changes: Properties): Promise<string> {
+/**
+ * The warnings of a preview after the program changed.
+ *
+ * @param granted The outputs that differ from the stored inputs.
+ */
+async function warnings(
+  provider: unknown,
+  program: Properties,
+  changes: Properties,
+  granted: Properties = {},
+): Promise<string> {
   const resource = new Lifecycle(provider);
   beginRun();
   const { inputs } = await resource.check({}, program);
   beginRun();
-  return String(await printed(() => resource.check(inputs, { ...program, ...changes })));
+  const preview = async () => {
+    const checked = await resource.check(inputs, { ...program, ...changes });
+    await resource.diff({ ...inputs, accountId: null, granted: null, ...granted }, checked.inputs);
+  };
+  return String(await printed(preview));
 }
 
 describe("an access that differs from its class", () => {
@@ -44,6 +57,11 @@ describe("an access that differs from its class", () => {
       assert.equal(await warnings(bucketAccessProvider, access, changes), "");
     });
   }
+
+  it("is judged by the values of its last grant, and not by the older copy in its inputs", async () => {
+    assert.equal(await warnings(bucketAccessProvider, access, edited, edited), "");
+    assert.match(await warnings(bucketAccessProvider, access, {}, edited), /class keys in parameters/);
+  });
 
   it("is reported for a deployment", async () => {
     const login = {
