@@ -12,16 +12,19 @@ export type Publish = <T>(output: pulumi.Output<T>) => pulumi.Output<T>;
 
 const sources = new WeakMap<object, pulumi.Output<unknown>>();
 
-/**
- * @param resource Must never be deleted before its replacement is created.
- * @param failed Further dependencies, which make Pulumi skip the users of the outputs.
- */
-export function publishThrough(resource: pulumi.Resource, failed?: Promise<pulumi.Resource[]>): Publish {
-  return (output) => {
-    const published = dependingOnlyOn(resource, output, failed);
-    sources.set(published, output);
-    return published;
-  };
+/** @param resource Must never be deleted before its replacement is created. */
+export function publishThrough(resource: pulumi.Resource): Publish {
+  return (output) => published(output, resource);
+}
+
+function published<T>(
+  output: pulumi.Output<T>,
+  resource: pulumi.Resource,
+  others?: Promise<pulumi.Resource[]>,
+): pulumi.Output<T> {
+  const result = dependingOnlyOn(resource, output, others);
+  sources.set(result, output);
+  return result;
 }
 
 /** For a component whose Secret is replaced along with its key. Workloads are deleted before `written`. */
@@ -37,25 +40,17 @@ export function publishAfter(
  * For a component without a Secret. Pulumi deletes the dependents of a component's URN before its children. The SDK
  * would turn a dependency on the component itself into dependencies on those children.
  *
- * A component never fails, so `--continue-on-error` would update its dependents without the missing values. In an
- * update in which a value is missing, the outputs therefore also depend on the children that should have provided it.
- * Publish every output in the constructor, and pass none to a child.
+ * A component never fails, so `--continue-on-error` would update its dependents without the missing values. An output
+ * whose value is missing in an update therefore also depends on the children that should have provided it.
  */
 export function publishThroughUrn(component: pulumi.ComponentResource): Publish {
-  const urn = parentUrn({ parent: component });
-  const outputs: pulumi.Output<unknown>[] = [];
-  const failed = pulumi.runtime.isDryRun() ? undefined : urn?.then(() => sourcesOfMissing(outputs));
-  const publish = publishThrough(resourceWithUrn(urn ?? ""), failed);
-  return (output) => {
-    outputs.push(output);
-    return publish(output);
-  };
+  const resource = resourceWithUrn(parentUrn({ parent: component }) ?? "");
+  return (output) => published(output, resource, sourcesIfMissing(output));
 }
 
 /** In an update, only the outputs of a failed or skipped resource are unknown. */
-async function sourcesOfMissing(outputs: readonly pulumi.Output<unknown>[]): Promise<pulumi.Resource[]> {
-  const known = await Promise.all(outputs.map((output) => internalsOf(output).isKnown));
-  return dependenciesOf(outputs.filter((_output, index) => !known[index]));
+async function sourcesIfMissing(output: pulumi.Output<unknown>): Promise<pulumi.Resource[]> {
+  return pulumi.runtime.isDryRun() || (await internalsOf(output).isKnown) ? [] : dependenciesOf(output);
 }
 
 /** Restores the dependencies of a component's output, for a resource of ours that must be replaced along with it. */

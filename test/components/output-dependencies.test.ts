@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { Result } from "@pulumi/pulumi/proto/resource_pb";
 import * as cosi from "../../index";
-import { stringAt } from "../../provider/kubernetes/fields";
+import { fieldAt, stringAt } from "../../provider/kubernetes/fields";
+import { isUnknown } from "../../provider/util/values";
 import { withMocks } from "../../testing/mocks";
 import { everyComponent, type ResourceFactory } from "../support/programs/components/every-component";
 
@@ -217,18 +218,35 @@ describe("the dependencies and options that components register", function () {
     });
   }
 
-  it("make every output of a claim or a static bucket depend on the child that has failed", async () => {
+  it("make only the missing outputs of a claim or a static bucket depend on the child that has failed", async () => {
     const claims = cases.filter(({ through }) => through === "component");
     const failed = await registrations(() => {
       for (const { make, name } of claims) consume(name, make(name, {}));
     }, /dynamic.*:(Bucket|AdminBucket|BucketClaim|Deployment)$/);
     for (const { title, name } of claims) {
-      const inputs = failed.find(({ urn }) => urn === `Consumer ${name}`)?.inputs ?? {};
-      const published = Object.values(inputs).filter((urns) => urns.includes(`component ${name}`));
-      assert.ok(published.length > 1, title);
-      for (const urns of published)
-        assert.match(urns.join(), new RegExp(`(Bucket|Claim|Deployment) ${name}`), title);
+      const { inputs, values } = failed.find(({ urn }) => urn === `Consumer ${name}`) ?? assert.fail(title);
+      const published = Object.entries(inputs).filter(([, urns]) => urns.includes(`component ${name}`));
+      const isMissing = (key: string) => isUnknown(fieldAt(values, key));
+      assert.ok(
+        published.some(([key]) => isMissing(key)),
+        title,
+      );
+      for (const [key, urns] of published) {
+        if (isMissing(key)) assert.match(urns.join(), new RegExp(`(Bucket|Claim|Deployment) ${name}`), title);
+        else assert.deepEqual(urns, [`component ${name}`], `${title}: ${key}`);
+      }
     }
+  });
+
+  it("let a setting of a claim derive from the claim's own name", async () => {
+    const registered = await registrations(() => {
+      const [claimName, resolve] = pulumi.deferredOutput<string>();
+      const settings = { tags: { claim: claimName } };
+      const args = { namespace, protocols: ["S3"], bucketClassName: "gold", settings, ...fromDriver("own") };
+      resolve(new BucketClaim("own", args).claimName);
+    });
+    const bucket = registered.find(({ urn }) => urn === "Bucket own");
+    assert.equal(stringAt(bucket?.values, "settings", "tags", "claim"), "own");
   });
 
   it("keep the values and secrecy of outputs", () => {
