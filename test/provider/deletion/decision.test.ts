@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
 import {
+  controllerPolicy,
   decideDeletion,
+  deletesData,
   mayLoseData,
+  observedPolicy,
+  permitDeletion,
+  storedFacts,
   type DeletionDecision,
   type DeletionFacts,
+  type StoredProperties,
 } from "../../../provider/deletion/decision";
 import { readFile } from "../../support/docs/page";
 
@@ -103,8 +109,8 @@ describe("the deletion decision [DATA-003]", () => {
       assert.notEqual(cases.length, 0, "earlier rows hide this one");
       for (const facts of cases) {
         const decision = decideDeletion(facts);
-        assert.equal(decision.action, action, JSON.stringify(facts));
-        assert.match(reason, reasons[decision.reason], JSON.stringify(facts));
+        if (decision.action !== action || !reasons[decision.reason].test(reason))
+          assert.fail(`${JSON.stringify(facts)} gives ${JSON.stringify(decision)}`);
       }
     });
   }
@@ -118,8 +124,65 @@ describe("the deletion decision [DATA-003]", () => {
         program: worst(facts.program),
         live: facts.live?.map(worst),
       };
-      if (decideDeletion(resolved).action === "delete")
-        assert.ok(mayLoseData(decideDeletion(facts)), JSON.stringify(facts));
+      if (decideDeletion(resolved).action === "delete" && !mayLoseData(decideDeletion(facts)))
+        assert.fail(JSON.stringify(facts));
     }
   });
+
+  it("predicts no loss if a known policy retains the data", () => {
+    assert.equal(mayLoseData(decideDeletion({ state: "Retain", program: "unknown" })), false);
+  });
+
+  it("assumes no Kubernetes object and no replacement unless it is told of them", () => {
+    assert.equal(deletesData({ state: "Delete", store: "otherAddress" }), true);
+    assert.equal(deletesData({ state: "Retain" }), false);
+    assert.deepEqual(decideDeletion({ state: "Delete", byController: true }), {
+      action: "delete",
+      reason: "policy",
+    });
+  });
+
+  it("issues a permit only for a delete, and only after the store's response", () => {
+    const facts = { state: "Delete", store: "same" } as const;
+    assert.equal(typeof permitDeletion(facts, "same").permit, "symbol");
+    assert.deepEqual(permitDeletion(facts, "copy"), { action: "retain", reason: "copy" });
+    assert.deepEqual(permitDeletion({ ...facts, protectedReplacement: true }, "same"), {
+      action: "reject",
+      reason: "protectData",
+    });
+  });
+
+  it("does not know a controller's policy until it has read an object", () => {
+    assert.equal(controllerPolicy([]), "unknown");
+  });
+});
+
+describe("the facts in a resource's own properties [DATA-003]", () => {
+  it("have a policy only if it is spelled exactly", () => {
+    assert.deepEqual(["Retain", "Delete"].map(observedPolicy), ["Retain", "Delete"]);
+    for (const value of ["delete", "", undefined, null, { value: "Delete" }])
+      assert.equal(observedPolicy(value), "unknown");
+  });
+
+  const rows: [string, StoredProperties, adopted: boolean][] = [
+    ["a created bucket", {}, false],
+    [
+      "a state with empty properties",
+      { existingBucketId: null, takeOwnershipFrom: null, adopted: false },
+      false,
+    ],
+    ["an existing bucket", { existingBucketId: "photos" }, true],
+    [
+      "an existing database",
+      { existingBucketId: null, existingDeploymentId: "shop", takeOwnershipFrom: null },
+      true,
+    ],
+    ["a bucket whose ownership was taken", { existingBucketId: "photos", takeOwnershipFrom: "other" }, false],
+    ["a claim that was marked as adopted", { adopted: true, takeOwnershipFrom: "other" }, true],
+  ];
+  for (const [title, stored, adopted] of rows) {
+    it(`${adopted ? "count" : "do not count"} ${title} as adopted`, () => {
+      assert.deepEqual(storedFacts({ deletionPolicy: "Delete", ...stored }), { state: "Delete", adopted });
+    });
+  }
 });

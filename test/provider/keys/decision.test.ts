@@ -4,78 +4,187 @@ import {
   decideByEvidence,
   decideRevoke,
   type KeyEvidence,
+  type RevokeCause,
   type RevokeFacts,
 } from "../../../provider/keys/decision";
 
 const none = { leaving: [], upcoming: [], staying: [] };
 const leaving = { ...none, leaving: ["web"] };
+const upcoming = { ...none, upcoming: ["web"] };
 const newer = { isNewer: true, secret: "photos" };
 const awaited = { adopted: true, waitsForPods: true };
 const staying = { ...none, staying: ["web"] };
 
 describe("the decision to revoke a key [DATA-015]", () => {
-  const causes = ["routine", "trigger", "move", "removal"] as const;
-  const rows: [string, Partial<RevokeFacts>, string][] = [
-    ["no holder", { holders: none }, "revoke revoke revoke revoke"],
-    ["a rollout", { holders: leaving, mayWait: true }, "wait wait wait wait"],
-    ["a rollout at the limit", { holders: leaving }, "reject reject reject revoke"],
-    ["no response", { holders: "unknown", mayWait: true }, "wait wait wait wait"],
-    ["no response at the limit", { holders: "unknown" }, "reject reject reject revoke"],
+  const causes = ["routine", "trigger", "move", "removal", "reissue"] as const;
+  /** The decision as `action:reason`: first for most causes, then for those that differ. */
+  type Row = [string, Partial<RevokeFacts>, string, Partial<Record<RevokeCause, string>>?];
+  const removes = { removal: "revoke" };
+  const cannotStay = { move: "revoke", removal: "revoke" };
+  const keptForPods = { routine: "keep:staying", reissue: "reject:reissue" };
+  const releases = { removal: "release:adopted" };
+  const rows: Row[] = [
+    ["no holder", { holders: none }, "revoke"],
+    ["no holder, right after the write", { holders: none, mayWait: true, mayCatchUp: true }, "revoke"],
+    ["Pods that are not looked up", {}, "revoke"],
+    ["a rollout", { holders: leaving, mayWait: true }, "wait:leaving"],
+    ["a rollout at the limit", { holders: leaving }, "reject:leaving", removes],
+    ["a rollout that was assumed to stay", { holders: leaving, assumeHeld: true }, "reject:leaving", removes],
+    ["a later rollout", { holders: upcoming }, "keep:upcoming", { ...removes, reissue: "reject:reissue" }],
+    [
+      "a later rollout and whenInUse revoke",
+      { holders: upcoming, whenInUse: "revoke" },
+      "keep:upcoming",
+      { ...removes, reissue: "revoke" },
+    ],
+    ["no response", { holders: "unknown", mayWait: true }, "wait:unknown"],
+    ["no response at the limit", { holders: "unknown" }, "reject:unknown", removes],
     [
       "Pods that may catch up",
       { holders: staying, mayWait: true, mayCatchUp: true },
-      "keep wait wait revoke",
+      "wait:catchUp",
+      { ...keptForPods, ...removes },
     ],
-    ["Pods that stay", { holders: staying, mayWait: true }, "keep revoke revoke revoke"],
-    ["unexpected Pods", { holders: staying, listed: false }, "reject revoke revoke revoke"],
-    ["whenInUse keep", { holders: staying, whenInUse: "keep" }, "keep keep revoke revoke"],
-    ["whenInUse revoke", { holders: staying, whenInUse: "revoke" }, "revoke revoke revoke revoke"],
-    ["an overlap", { holders: none, overlap: "running", forced: true }, "keep keep revoke revoke"],
-    ["overlapHours 0", { holders: leaving, overlap: "cancelled" }, "revoke revoke revoke revoke"],
-    ["PULUMI_COSI_POD_WAIT_SECONDS=0", { holders: leaving, forced: true }, "revoke revoke revoke revoke"],
-    ["no right to list Pods", { holders: "forbidden" }, "revoke revoke revoke revoke"],
-    ["a key that the store no longer has", { holders: leaving, isGone: true }, "revoke revoke revoke revoke"],
+    ["Pods that may catch up, at the limit", { holders: staying, mayCatchUp: true }, "revoke", keptForPods],
+    ["Pods that stay", { holders: staying, mayWait: true }, "revoke", keptForPods],
+    [
+      "unexpected Pods",
+      { holders: staying, listed: undefined },
+      "revoke",
+      { ...keptForPods, routine: "reject:staying" },
+    ],
+    [
+      "whenInUse keep",
+      { holders: staying, whenInUse: "keep" },
+      "keep:staying",
+      { ...cannotStay, reissue: "reject:reissue" },
+    ],
+    ["whenInUse revoke", { holders: staying, whenInUse: "revoke" }, "revoke"],
+    ["an overlap", { holders: none, overlap: "running", forced: true }, "keep:overlap", cannotStay],
+    ["an overlap of an unlisted key", { holders: none, overlap: "running", listed: false }, "revoke"],
+    ["overlapHours 0", { holders: leaving, overlap: "cancelled" }, "revoke"],
+    ["PULUMI_COSI_POD_WAIT_SECONDS=0", { holders: leaving, forced: true }, "revoke"],
+    ["no right to list Pods", { holders: "forbidden" }, "revoke"],
+    ["a key that the store no longer has", { holders: leaving, isGone: true }, "revoke"],
     [
       "a prediction without a response",
       { holders: "unknown", assumeHeld: true },
-      "keep reject reject revoke",
+      "reject:unknown",
+      { ...removes, routine: "keep:staying", reissue: "keep:staying" },
     ],
-    ["waitForPods and no holder", { ...awaited, holders: none }, "release release release release"],
-    ["waitForPods and a rollout", { ...awaited, holders: leaving, mayWait: true }, "wait wait wait wait"],
-    ["waitForPods and a Job", { ...awaited, holders: staying, mayWait: true }, "wait wait wait release"],
+    ["a shared account", { shared: true, adopted: true, replacement: "notGranted" }, "release:shared"],
+    ["an adopted account", { adopted: true, replacement: "notGranted" }, "release:adopted"],
+    ["a failed grant", { replacement: "notGranted", isGone: true, forced: true }, "reject:notGranted"],
+    ["a grant that returned the same key", { replacement: "sameKey", forced: true }, "release:sameKey"],
+    ["a Secret that lacks the new key", { replacement: "notInSecret", forced: true }, "keep:notInSecret"],
+    [
+      "an unlisted key whose Secret lacks the new key",
+      { replacement: "notInSecret", listed: false },
+      "reject:notInSecret",
+    ],
+
+    ["waitForPods and no holder", { ...awaited, holders: none }, "release:adopted"],
+    ["waitForPods and Pods that are not looked up", awaited, "release:adopted"],
+    ["waitForPods and a shared account", { ...awaited, holders: none, shared: true }, "release:shared"],
+    [
+      "waitForPods and a rollout",
+      { ...awaited, holders: leaving, mayWait: true },
+      "wait:held",
+      { removal: "wait:leaving", reissue: "reject:reissue" },
+    ],
+    ...Object.entries({
+      "a Job": staying,
+      "a later rollout": upcoming,
+      "a Job and a later rollout": { ...staying, upcoming: ["api"] },
+    }).map(([title, holders]): Row => [
+      `waitForPods and ${title}`,
+      { ...awaited, holders, mayWait: true },
+      "wait:held",
+      { ...releases, reissue: "reject:reissue" },
+    ]),
     [
       "waitForPods at the limit, whatever the other settings",
-      { ...awaited, holders: staying, whenInUse: "revoke", overlap: "cancelled", shared: true },
-      "reject reject reject release",
+      {
+        ...awaited,
+        holders: { ...leaving, upcoming: ["api"] },
+        whenInUse: "revoke",
+        overlap: "cancelled",
+        shared: true,
+      },
+      "reject:held",
+      { removal: "release:shared", reissue: "reject:reissue" },
     ],
-    ["waitForPods without the right", { ...awaited, holders: "forbidden" }, "reject reject reject release"],
-    ["waitForPods without a response", { ...awaited, holders: "unknown" }, "reject reject reject release"],
+    [
+      "waitForPods without the right",
+      { ...awaited, holders: "forbidden", mayWait: true },
+      "reject:unknown",
+      releases,
+    ],
+    ["waitForPods without a response", { ...awaited, holders: "unknown", mayWait: true }, "wait:unknown"],
+    [
+      "waitForPods without a response at the limit",
+      { ...awaited, holders: "unknown" },
+      "reject:unknown",
+      releases,
+    ],
     [
       "waitForPods when forced",
-      { ...awaited, holders: staying, forced: true },
-      "release release release release",
+      { ...awaited, holders: leaving, mayWait: true, forced: true },
+      "release:adopted",
     ],
-    ["a newer key without a Secret", { isNewer: true }, "release release release revoke"],
-    ["a newer key without the right", { ...newer, holders: "forbidden" }, "release release release revoke"],
-    ["a newer key without a response", { ...newer, holders: "unknown" }, "release release release revoke"],
-    ["a newer key that nothing holds", { ...newer, holders: none }, "revoke revoke revoke revoke"],
+    [
+      "waitForPods and the same key",
+      { ...awaited, holders: staying, replacement: "sameKey" },
+      "release:adopted",
+    ],
+    [
+      "waitForPods and a failed grant",
+      { ...awaited, replacement: "notGranted", forced: true },
+      "reject:notGranted",
+      releases,
+    ],
+    [
+      "waitForPods and a Secret that lacks the new key",
+      { ...awaited, replacement: "notInSecret" },
+      "reject:notInSecret",
+      releases,
+    ],
+
+    ["a newer key without a Secret", { isNewer: true }, "release:unseen", removes],
+    ["a newer key without a Secret, when forced", { isNewer: true, forced: true }, "revoke"],
+    ["a newer key without the right", { ...newer, holders: "forbidden" }, "release:unseen", removes],
+    ["a newer key without a response", { ...newer, holders: "unknown" }, "release:unseen", removes],
+    [
+      "a newer key in a prediction without a response",
+      { ...newer, holders: "unknown", assumeHeld: true, whenInUse: "keep" },
+      "keep:staying",
+      { ...removes, move: "reject:unknown" },
+    ],
+    ["a newer key that nothing holds", { ...newer, holders: none }, "revoke"],
     [
       "a held newer key and overlapHours 0",
       { ...newer, holders: staying, overlap: "cancelled" },
-      "keep revoke revoke revoke",
+      "revoke",
+      keptForPods,
     ],
   ];
-  for (const [title, facts, expected] of rows) {
+  for (const [title, facts, usual, exceptions = {}] of rows) {
     it(`decides for each cause with ${title}`, () => {
-      const actions = causes.map((cause) => decideRevoke({ cause, listed: true, ...facts }).action);
-      assert.equal(actions.join(" "), expected);
+      for (const cause of causes) {
+        const [action, reason] = (exceptions[cause] ?? usual).split(":");
+        const expected = reason === undefined ? { action } : { action, reason };
+        assert.deepEqual(
+          { cause, ...decideRevoke({ cause, listed: true, ...facts }) },
+          { cause, ...expected },
+        );
+      }
     });
   }
 
   it("never waits past the limit, keeps an unlisted key, or revokes one that is not its own", () => {
     const facts = fc.record(
       {
-        cause: fc.constantFrom(...causes, "reissue"),
+        cause: fc.constantFrom(...causes),
         holders: fc.constantFrom<RevokeFacts["holders"]>(none, leaving, staying, "unknown", "forbidden"),
         replacement: fc.constantFrom("notGranted", "sameKey", "notInSecret", undefined),
         overlap: fc.constantFrom("running", "cancelled", undefined),

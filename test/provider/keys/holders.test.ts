@@ -22,6 +22,7 @@ import {
 import type { SecretUser } from "../../../provider/keys/secret-users";
 import type { Entry, Situation } from "../../../provider/keys/situation";
 import { KubernetesError } from "../../../provider/kubernetes/kubernetes-error";
+import { leftBehindAnnotation } from "../../../provider/kubernetes/names";
 import { podKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { resourceAnnotation } from "../../../provider/kubernetes/ownership";
 import { CosiError } from "../../../provider/util/errors";
@@ -198,6 +199,10 @@ describe("a Pod that reads no key from the Secret [DATA-015]", () => {
     });
   }
 
+  it("does not keep a waiting key until its rollout", () => {
+    assert.equal(groupOf({ ...updating, isUnfinished: true }, pod(keyless, annotated)), "-");
+  });
+
   it("does not stop a repeated grant", () => {
     const usage = { period: periodOfHiddenKey(creds), pods: [pod(keyless)] };
     assert.equal(groupIn(holdersBeforeReissue(usage, now)), "-");
@@ -294,6 +299,32 @@ describe("what moves a holder to the new key [DATA-015]", () => {
     };
     for (const own of ["sum-new", "sum-other"])
       assert.equal(groupOf(situation, pod({ annotations: { own } }), writtenAt), "upcoming");
+  });
+
+  it("is our rollout if the Pod has the checksum of a waiting key, and the state lacks the account's key", () => {
+    const situation = { ...waitingKey(key("old"), { credentials: undefined }), ...early };
+    assert.equal(groupOf(situation, pod({ annotations: { own: "sum-old" } })), "upcoming");
+  });
+
+  it("is our rollout in the delete of a declared access whose replacement exists", () => {
+    assert.equal(groupOf({ ...deleting, ...early, isDeclared: true }, pod(annotated), writtenAt), "leaving");
+  });
+
+  it("is not our rollout if the Secret says that it has left Pods behind for the newest account", () => {
+    const groupAfter = (situation: Situation, marked?: string) =>
+      groupOf(noted({ ...situation, ...early }, { [leftBehindAnnotation]: marked }), pod(annotated));
+    assert.deepEqual(
+      ["new", "old", undefined].map((marked) => groupAfter(deleting, marked)),
+      ["staying", "leaving", "leaving"],
+    );
+    assert.equal(groupAfter(removing), "leaving");
+  });
+
+  it("is not taken for finished in a removal, which writes no key", () => {
+    const situation = noted({ ...removing, key: key("older") });
+    const period = { secret: creds, from: "unknown", until: now } as const;
+    const pods = [pod(annotated, startedAt(rotatedAt + 1000))];
+    assert.equal(groupIn(holdersOf(situation, [{ period, pods }], now)), "staying");
   });
 
   it("is nothing if our rollout has finished and a later write kept the key", () => {
@@ -468,6 +499,13 @@ describe("the holders after a failed request [DATA-015]", () => {
   const rows: [string, Partial<RevokeFacts>, CosiError, neverReached: boolean, mayWait: boolean][] = [
     ["an outage", {}, outage, true, true],
     ["an outage at the limit", { mayWait: false }, outage, false, false],
+    [
+      "an API error other than a denial",
+      {},
+      new KubernetesError({ ...failure, code: 400, reason: "BadRequest" }),
+      false,
+      false,
+    ],
     ["an invalid kubeconfig", {}, new CosiError("InvalidKubeconfig", "no context"), false, false],
     ["an outage during a removal", { cause: "removal" }, outage, false, true],
     ["a removal that never reached the cluster", { cause: "removal" }, outage, true, false],
@@ -551,6 +589,25 @@ describe("the Pods that certainly lack the current key [DATA-015]", () => {
     ],
     ["started before an adoption", pod(), "usersKey", { adopted, "own-keys-since": rotatedAt - 1000 }],
     ["started after an adoption", pod(), "earlierKey", { adopted, "own-keys-since": grantedAt }],
+    [
+      "started in the second of an adoption",
+      pod(),
+      "usersKey",
+      { adopted, "own-keys-since": rotatedAt - hour },
+    ],
+    [
+      "uses a shared Secret that we created",
+      pod(),
+      "earlierKey",
+      { adopted: adopted.replace("{", '{"created":true,') },
+    ],
+    [
+      "has one container from before an adoption and one from after it",
+      pod({ variables: [grantedAt, rotatedAt - hour].map((readAt) => ({ readAt, keys: [] })) }),
+      "earlierKey",
+      { adopted, "own-keys-since": grantedAt },
+    ],
+    ["read the Secret only in an init container", pod({ variables: [] }), "file"],
     ["uses a Secret whose adoption is not dated", pod(), "usersKey", { adopted }],
   ];
   for (const [title, user, expected, annotations = {}] of rows) {
@@ -566,6 +623,31 @@ describe("the Pods that certainly lack the current key [DATA-015]", () => {
     assert.equal(
       outdatedKeyOf(at(rotatedAt - 30_000), next, { secret: creds, role: "current", live }),
       undefined,
+    );
+  });
+
+  it("are unknown without the time of a grant, and for a role until a write has replaced it", () => {
+    const outdatedFor = (account: Entry, annotations = {}) => {
+      const live = secretWith("new", now, { annotations: named(annotations) });
+      return outdatedKeyOf(pod(), account, { secret: creds, role: "current", live });
+    };
+    const credentials = { login: [], areIn: () => false, key: key("new", { grantedAt: iso(rotatedAt) }) };
+    const replaced = { "key-written-at": writtenAt };
+    assert.equal(outdatedFor({ ...next, credentials: undefined }, replaced), undefined);
+    assert.equal(outdatedFor(entry("new"), replaced), undefined);
+    assert.equal(outdatedFor({ ...next, credentials }), undefined);
+    assert.equal(outdatedFor({ ...next, credentials }, replaced), "earlierKey");
+  });
+
+  it("exclude those that are younger than a Secret whose data has never changed", () => {
+    const outdatedIn = (annotations: object) => {
+      const live = secretWith("new", now, { annotations, creationTimestamp: iso(grantedAt) });
+      return outdatedKeyOf(pod(), next, { secret: creds, role: "current", live });
+    };
+    // Only a release that writes the time of issue also dates its changes.
+    assert.deepEqual(
+      [outdatedIn(named({ "key-issued-at": rotatedAt })), outdatedIn({})],
+      [undefined, "earlierKey"],
     );
   });
 

@@ -1,8 +1,20 @@
 import { Metadata } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { collectWarnings } from "../../../../drivers/common/calls/call-warnings";
 import { readCaller } from "../../../../drivers/common/calls/caller";
-import { StoreGuard, WrongStoreError } from "../../../../drivers/common/calls/store-guard";
-import { expectedOwnersMetadata, storeMetadata } from "../../../../provider/contracts/metadata";
+import {
+  StoreGuard,
+  WrongStoreError,
+  type Ownership,
+  type StoreProbe,
+} from "../../../../drivers/common/calls/store-guard";
+import {
+  expectedOwnersMetadata,
+  storeMetadata,
+  type ExpectedOwners,
+  type ExpectedStore,
+} from "../../../../provider/contracts/metadata";
 
 function guardOfFake({
   address = "a",
@@ -101,4 +113,276 @@ describe("StoreGuard", () => {
     }
     await assert.rejects(guardOfFake({}).verify({ identity: "{}", owner: "us" }), /malformed/);
   });
+});
+
+/** A store at the address `a` that has no ID, no bucket and no account. */
+function fakeStore(changes: Partial<StoreProbe> = {}): StoreProbe {
+  const nothing = () => Promise.resolve(undefined);
+  const empty = { id: nothing, bucket: nothing, account: nothing, hasAccount: () => Promise.resolve(false) };
+  return { address: "a", principal: "admin", ...empty, ...changes };
+}
+
+const guardOf = (changes?: Partial<StoreProbe>) => new StoreGuard(fakeStore(changes));
+const withId = (id: string) => ({ id: () => Promise.resolve(id) });
+const withNodes = (...ids: string[]) => ({ instanceIds: () => Promise.resolve(ids) });
+const withBucket = (found: Ownership) => ({ bucket: () => Promise.resolve(found) });
+const timeout = () => Promise.reject(new Error("timeout"));
+const ours = { owner: "us" };
+const created = { owners: ["us", "our earlier name"], buckets: ["photos"], account: true };
+
+/** What the state says about a bucket that was created in this store. */
+async function storedIn(
+  store?: Partial<StoreProbe>,
+  changes: Partial<ExpectedStore> = {},
+): Promise<ExpectedStore> {
+  return { identity: await guardOf(store).identity(), owner: "us", bucketId: "photos", ...changes };
+}
+
+async function rejectionOf(verified: Promise<unknown>): Promise<WrongStoreError> {
+  const error = await verified.then(
+    () => assert.fail("The store was accepted."),
+    (thrown: unknown) => thrown,
+  );
+  assert.ok(error instanceof WrongStoreError);
+  assert.equal(error.kind, "failed-precondition");
+  return error;
+}
+
+describe("the proof that a changed store has the resource [DATA-011]", () => {
+  const [newKey, moved] = [{ principal: "new" }, { address: "b" }];
+  const account = { accountId: "app" };
+  const ownAccount = { account: () => Promise.resolve(ours) };
+  const unrecordable = withBucket({ owner: undefined, cannotBeRecorded: true });
+  const unrecorded = withBucket({ owner: undefined });
+  const adopted = { ...created, buckets: [] };
+  const rows: [boolean, string, Partial<StoreProbe>, Partial<ExpectedStore>?, ExpectedOwners?][] = [
+    [true, "the bucket's record at another address", { ...moved, ...withBucket(ours) }],
+    [
+      true,
+      "a record of an earlier owner name",
+      { ...moved, ...withBucket({ owner: "our earlier name" }) },
+      {},
+      created,
+    ],
+    [true, "the account's record at another address", { ...moved, ...ownAccount }, account],
+    [
+      true,
+      "the bucket's record, for an account at the same address",
+      { ...newKey, ...withBucket(ours) },
+      account,
+    ],
+    [
+      false,
+      "the bucket's record, for an account at another address",
+      { ...moved, ...withBucket(ours) },
+      account,
+    ],
+    [false, "an account's record, for a bucket", { ...moved, ...ownAccount }],
+    [
+      false,
+      "any record, for a call without a bucket",
+      { ...moved, ...withBucket(ours) },
+      { bucketId: undefined },
+    ],
+    [
+      true,
+      "a bucket that cannot have a record, at the same address",
+      { ...newKey, ...unrecordable },
+      {},
+      created,
+    ],
+    [
+      false,
+      "a bucket that cannot have a record, at another address",
+      { ...moved, ...unrecordable },
+      {},
+      created,
+    ],
+    [
+      false,
+      "a bucket that cannot have a record, for an account",
+      { ...newKey, ...unrecordable },
+      account,
+      created,
+    ],
+    [false, "a bucket that lacks its record", { ...newKey, ...unrecorded }, {}, created],
+    [false, "an adopted bucket, for an account", { ...newKey, ...unrecorded }, account, adopted],
+    [false, "the absence of an adopted bucket", newKey, {}, adopted],
+    [false, "the absence of a created bucket", newKey, {}, created],
+  ];
+  for (const [isProof, title, store, changes, owners] of rows) {
+    it(`is ${isProof ? "" : "not "}${title}`, async () => {
+      const verified = guardOf(store).verify(await storedIn({}, changes), owners);
+      await (isProof ? assert.doesNotReject(verified) : rejectionOf(verified));
+    });
+  }
+
+  it("is enough at another address if the ID is equal, or if the state has no ID", async () => {
+    const guard = guardOf({ ...moved, ...withId("1"), ...withNodes("n"), ...withBucket(ours) });
+    for (const recorded of [withId("1"), newKey])
+      assert.deepEqual(await guard.verify(await storedIn(recorded)), { instance: "n" });
+  });
+
+  it("lasts for the retry of a finished delete, but not for another bucket", async () => {
+    let bucket: Ownership | undefined = ours;
+    const guard = guardOf({ ...moved, bucket: () => Promise.resolve(bucket) });
+    await guard.verify(await storedIn());
+    bucket = undefined;
+    await guard.verify(await storedIn());
+    await rejectionOf(guard.verify(await storedIn({}, { bucketId: "logs" })));
+  });
+});
+
+describe("a store that the user has accepted [DATA-011]", () => {
+  const recorded = withId("1");
+  const other = { address: "b", ...withId("2"), ...withNodes("n") };
+  const overrideFor = async (store: Partial<StoreProbe>, from: Partial<StoreProbe> = recorded) =>
+    (await rejectionOf(guardOf(store).verify(await storedIn(from)))).override;
+
+  it("passes, and names the former store unless it has the record", async () => {
+    const expected = await storedIn(recorded, { accepted: `another,${await overrideFor(other)}` });
+    assert.deepEqual(await guardOf(other).verify(expected), { instance: "n", formerStore: "a" });
+    assert.deepEqual(await guardOf({ ...other, ...withBucket(ours) }).verify(expected), { instance: "n" });
+  });
+
+  it("is identified by both stores", async () => {
+    const overrides = await Promise.all([
+      overrideFor(other),
+      overrideFor({ ...other, address: "c" }),
+      overrideFor({ ...other, ...withId("3") }),
+      overrideFor(other, withId("4")),
+      overrideFor({ address: "b", ...withNodes("m") }, {}),
+      overrideFor({ address: "b", ...withNodes("n") }, {}),
+    ]);
+    assert.equal(new Set(overrides).size, overrides.length);
+  });
+
+  it("needs one value for the resources with and without a recorded instance", async () => {
+    assert.equal(await overrideFor(other, { ...recorded, ...withNodes("m") }), await overrideFor(other));
+  });
+});
+
+describe("the identity of a store [DATA-011]", () => {
+  afterEach(() => {
+    mock.timers.reset();
+  });
+  const parsed = async (identity: Promise<string>) => JSON.parse(await identity) as Record<string, string>;
+
+  it("omits what cannot be read, and reads it again for the next call", async () => {
+    const store = fakeStore({ id: timeout, instanceIds: timeout });
+    const guard = new StoreGuard(store);
+    assert.deepEqual(Object.keys(await parsed(guard.identity())), ["address", "principal"]);
+    Object.assign(store, withId("1"), withNodes("m", "n"));
+    const { id, instance } = await parsed(guard.identity());
+    assert.deepEqual([id, instance], ["1", "m,n"]);
+  });
+
+  it("has the instance that the check has verified", async () => {
+    const guard = guardOf(withNodes("n"));
+    assert.equal((await parsed(guard.identity({ instance: undefined })))["instance"], undefined);
+  });
+
+  it("has the store's new instance after a minute", async () => {
+    mock.timers.enable({ apis: ["Date"] });
+    const store = fakeStore(withNodes("m"));
+    const guard = new StoreGuard(store);
+    const instanceAfter = async (ms: number) => {
+      mock.timers.tick(ms);
+      return (await parsed(guard.identity()))["instance"];
+    };
+    await guard.identity();
+    Object.assign(store, withNodes("n"));
+    assert.deepEqual([await instanceAfter(59_999), await instanceAfter(1)], ["m", "n"]);
+  });
+
+  it("must be readable only as far as the state has recorded it", async () => {
+    const failing = guardOf({ id: timeout, instanceIds: timeout });
+    assert.deepEqual(await failing.verify(await storedIn()), { instance: undefined });
+    await assert.rejects(failing.verify(await storedIn(withId("1"))), /timeout/);
+  });
+
+  it("follows the nodes of a store, and keeps them if they may no longer be read", async () => {
+    const expected = await storedIn(withNodes("n1", "n2"));
+    assert.deepEqual(await guardOf(withNodes("n2", "n3")).verify(expected), { instance: "n2,n3" });
+    assert.deepEqual(await guardOf().verify(expected), { instance: "n1,n2" });
+  });
+
+  it("does not keep the nodes of the former store after a move", async () => {
+    const guard = guardOf({ address: "b", ...withBucket(ours) });
+    assert.deepEqual(await guard.verify(await storedIn(withNodes("n"))), { instance: undefined });
+  });
+
+  it("is verified without reading a record if nothing has changed", async () => {
+    const bucket = mock.fn(() => Promise.resolve(ours));
+    await guardOf({ bucket }).verify(await storedIn());
+    assert.equal(bucket.mock.callCount(), 0);
+  });
+
+  it("gets no instance from an adopted bucket, or from a record that cannot be read", async () => {
+    const adopted = { ...created, buckets: [] };
+    for (const store of [withBucket({ owner: undefined }), { bucket: timeout }]) {
+      const guard = guardOf({ ...withNodes("n"), ...store });
+      assert.deepEqual(await guard.verify(await storedIn(), adopted), { instance: undefined });
+    }
+  });
+});
+
+describe("looking for a resource in its store [DATA-011]", () => {
+  const has = (isPresent: boolean) => () => Promise.resolve(isPresent);
+  const recordOf = (owner: string) => withBucket({ owner, hasRecord: true });
+  const buckets: [string, Partial<StoreProbe>, object][] = [
+    ["that is gone", {}, { presence: "missing" }],
+    ["whose record has outlived it", { ...recordOf("us"), hasBucket: has(false) }, { presence: "missing" }],
+    ["whose data is there", { hasBucket: has(true) }, { presence: "present" }],
+    ["in a store that may keep no records", withBucket({ owner: undefined }), { presence: "present" }],
+    [
+      "without its record",
+      withBucket({ owner: undefined, hasRecord: false }),
+      { presence: "present", record: "none" },
+    ],
+    ["with our record", recordOf("us"), { presence: "present", record: "own" }],
+    ["with another owner's record", recordOf("them"), { presence: "present", record: "other" }],
+  ];
+  for (const [title, store, found] of buckets) {
+    it(`reports a bucket ${title}`, async () => {
+      assert.deepEqual(await guardOf(store).find(await storedIn({}, { find: "bucket" }), created), found);
+    });
+  }
+
+  it("reports a bucket that has lost its name as missing, and says where it is", async () => {
+    const warnings: string[] = [];
+    const guard = guardOf({ ...recordOf("us"), explainAbsence: () => Promise.resolve("it is now called b") });
+    const expected = await storedIn({}, { find: "bucket" });
+    assert.deepEqual(await collectWarnings(warnings, () => guard.find(expected)), { presence: "missing" });
+    assert.deepEqual(warnings, ["it is now called b."]);
+  });
+
+  it("reports nothing unless the caller has asked about an object that it names", async () => {
+    for (const question of [
+      { accountId: "app" },
+      { find: "bucket", bucketId: undefined },
+      { find: "account" },
+    ] as const)
+      assert.equal(await guardOf().find(await storedIn({}, question)), undefined);
+  });
+
+  const accounts: [string, recorded: Partial<StoreProbe>, current: Partial<StoreProbe>, presence: string][] =
+    [
+      ["that exists", {}, { hasAccount: has(true) }, "present"],
+      ["that a store with another ID lacks", withId("1"), withId("2"), "unproven"],
+      ["that another instance lacks", withNodes("m"), withNodes("n"), "unproven"],
+      ["that an unreadable instance lacks", withNodes("m"), {}, "unproven"],
+      [
+        "that a store with its adopted bucket lacks",
+        {},
+        { ...withBucket({ owner: undefined }), instanceIds: timeout },
+        "unproven",
+      ],
+    ];
+  for (const [title, recorded, current, presence] of accounts) {
+    it(`reports an account ${title} as ${presence}`, async () => {
+      const expected = await storedIn(recorded, { find: "account", accountId: "app" });
+      assert.deepEqual(await guardOf(current).find(expected, { ...created, buckets: [] }), { presence });
+    });
+  }
 });
