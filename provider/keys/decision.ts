@@ -151,6 +151,7 @@ function canStay(cause: RevokeCause): boolean {
  * to revoke it.
  */
 export function staysForPods({ cause, whenInUse }: Pick<RevokeFacts, "cause" | "whenInUse">): boolean {
+  // Equivalent mutant: `"revoke"` to `""`, because the value is only compared with "keep".
   return canStay(cause) && (whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
 }
 
@@ -178,6 +179,7 @@ export function decideByEvidence(key: KeyEvidence, now: number): EvidenceDecisio
   if (key.adopted === true) return { action: "release", reason: "adopted" };
   if (key.handedOut === false || key.hasCredentials === false) return revoke;
   if (key.revokeSent === true || key.store !== undefined) return revoke;
+  // Equivalent mutant: `typeof key.expiry === "string"` to `true`, because an absent expiry parses as NaN.
   if (typeof key.expiry === "string" && Date.parse(key.expiry) <= now) return revoke;
   // The key still works, and Pods may hold it. Without a record no later run could revoke it, so it is revoked now.
   if (key.losesRecord === true) return revoke;

@@ -31,6 +31,8 @@ export async function runCommand(command: string, args: readonly string[], root:
       return runTests(root, () => runTier(root, command, args));
     case "test:changed":
       return runTests(root, () => runChanged(root, args));
+    case "test:mutation":
+      return runScript("tools/mutation/main.ts", args, root);
     case "demo":
       return runDemo(args, root);
     case "soak":

@@ -21,6 +21,7 @@ const COMMANDS = [
   "test:integration",
   "test:full",
   "test:changed",
+  "test:mutation",
   "build",
   "soak",
   "bench",

@@ -1,0 +1,46 @@
+import { relative, resolve } from "node:path";
+
+/** A source file that protects data or keys. */
+export interface Target {
+  readonly file: string;
+  /** Unit tests that run besides the one at the file's own path. */
+  readonly moreTests?: readonly string[];
+  /** The percentage of its mutants that the tests must detect. */
+  readonly required: number;
+}
+
+const guard = (file: string, ...moreTests: string[]): Target => ({ file, moreTests, required: 95 });
+const decision = (file: string): Target => ({ file, required: 100 });
+
+export const targets: readonly Target[] = [
+  decision("provider/deletion/decision.ts"),
+  guard("provider/deletion/facts.ts"),
+  guard("provider/deletion/in-use.ts"),
+  decision("provider/keys/decision.ts"),
+  guard("provider/keys/holders.ts"),
+  guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
+  guard("provider/lifecycle/lost-filters.ts"),
+  guard("drivers/common/calls/store-guard.ts"),
+];
+
+export function testsOf({ file, moreTests = [] }: Target): string[] {
+  return [`test/${file.replace(/\.ts$/, ".test.ts")}`, ...moreTests];
+}
+
+/**
+ * The targets in the given files and folders, or all targets if there are none.
+ *
+ * @throws Error if a path contains no target.
+ */
+export function selectTargets(paths: readonly string[], root: string): readonly Target[] {
+  const selected = paths.flatMap((path) => {
+    const name = relative(root, resolve(root, path));
+    const found = targets.filter(({ file }) => file === name || file.startsWith(`${name}/`));
+    if (found.length > 0) return found;
+    const list = targets.map(({ file }) => `  ${file}`).join("\n");
+    throw new Error(
+      `"${path}" is not tested with mutants. Pass any of these files, or their folders:\n${list}`,
+    );
+  });
+  return paths.length === 0 ? targets : [...new Set(selected)];
+}
