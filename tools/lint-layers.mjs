@@ -32,13 +32,15 @@ const consumers = {
     "models/objectbucket",
     "models/objectstorage-v1alpha1/kinds",
   ),
-  // Reads a store as the bundled driver does, and validates the settings that it generates.
+  // Reads a store as the bundled driver does, validates the settings that it generates, and reads a cluster's claims.
   "cli/inventory": [
     "drivers/common",
     "drivers/s3",
     ...provider(
       "driver",
-      "kubernetes/cluster-pool",
+      "kubernetes",
+      "models/objectbucket",
+      "models/objectstorage-v1alpha1",
       "pulumi/check-failures",
       "resources/bucket/validate-settings",
     ),

@@ -1,5 +1,6 @@
 import { UsageError, parseFlags } from "../usage-error";
-import { clusterFlags, readClusterFlags, type ClusterInputs } from "./cluster";
+import { clusterFlags, readClusterChoice, readClusterFlags, type ClusterInputs } from "./cluster";
+import type { ClusterChoice } from "./cluster-objects";
 
 export interface InventoryArguments {
   readonly help: false;
@@ -11,6 +12,8 @@ export interface InventoryArguments {
   /** Selects a Driver of the states. */
   readonly driver: string | undefined;
   readonly json: boolean;
+  /** Set with `--claims`: the flags that name the cluster. */
+  readonly claims?: ClusterChoice | undefined;
   readonly adopt: { readonly names: readonly string[]; readonly folder: string } | undefined;
 }
 
@@ -20,6 +23,7 @@ const flags = {
   stack: { type: "string", short: "s" },
   driver: { type: "string" },
   json: { type: "boolean", default: false },
+  claims: { type: "boolean", default: false },
   adopt: { type: "string", multiple: true },
   out: { type: "string" },
   help: { type: "boolean", short: "h", default: false },
@@ -47,14 +51,24 @@ export function readInventoryArguments(
   const { stack, driver, json, out: folder } = values;
   if (stack !== undefined && states.size > 0) throw new UsageError("Pass either --stack or --state.");
   const cluster = readClusterFlags(values);
+  const claims = values.claims ? readClusterChoice(values) : undefined;
+  if (
+    (values.kubeconfig ?? values.context) !== undefined &&
+    (claims ?? values.service ?? values.secret) === undefined
+  )
+    throw new UsageError("--kubeconfig and --context require --claims, --service or --secret.");
+  // An unset shell variable must not select the current cluster.
+  if (claims?.kubeconfig === "" || claims?.context === "")
+    throw new UsageError("--kubeconfig and --context must not be empty.");
   if (driver !== undefined && (values.service ?? values.secret) !== undefined)
     throw new UsageError("--driver cannot be used with --service or --secret.");
   if (names.size === 0) {
     if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
-    return { help: false, states: [...states], stack, cluster, driver, json, adopt: undefined };
+    return { help: false, states: [...states], stack, cluster, driver, json, claims, adopt: undefined };
   }
   if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
   if (json) throw new UsageError("--json cannot be used with --adopt.");
+  if (claims) throw new UsageError("--claims cannot be used with --adopt.");
   return {
     help: false,
     states: [...states],

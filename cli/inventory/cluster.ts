@@ -19,6 +19,7 @@ import type { Terminal } from "../command";
 import { InputError } from "../input";
 import { printable } from "../printable";
 import { UsageError } from "../usage-error";
+import type { ClusterChoice } from "./cluster-objects";
 import type { StackDriver } from "./stack-driver";
 
 export const clusterFlags = {
@@ -47,16 +48,18 @@ const flagNames = {
 /** Nothing is being deployed, so a wrong name should fail soon. */
 const connectTimeoutSeconds = 3;
 
+export function readClusterChoice({ kubeconfig, context }: Flags): ClusterChoice {
+  // A generated program runs in another folder.
+  return { kubeconfig: kubeconfig && path.resolve(kubeconfig), context };
+}
+
 /** @throws UsageError */
 export function readClusterFlags(flags: Flags): ClusterInputs {
-  const { service, secret, kubeconfig, context } = flags;
+  const { service, secret } = flags;
   for (const flag of ["admin-port", "cluster-domain"] as const) {
     if (flag in flags && service === undefined) throw new UsageError(`--${flag} requires --service.`);
   }
-  // A generated program runs in another folder.
-  const cluster = { kubeconfig: kubeconfig && path.resolve(kubeconfig), context };
-  if ((kubeconfig ?? context) !== undefined && (service ?? secret) === undefined)
-    throw new UsageError("--kubeconfig and --context require --service or --secret.");
+  const cluster = readClusterChoice(flags);
   const inputs = {
     ...(service !== undefined && { service: { ...parseService(service, flags), ...cluster } }),
     ...(secret !== undefined && {

@@ -1,4 +1,4 @@
-import type { Command, Terminal } from "../command";
+import type { Command } from "../command";
 import { exitCodes } from "../exit-codes";
 import { readClusterConfig } from "../exported-state";
 import { limitsText, maxStackMiB } from "../input";
@@ -6,14 +6,13 @@ import { oneLine, printable } from "../printable";
 import { adoptBuckets } from "./adopt";
 import { readInventoryArguments } from "./arguments";
 import { withClusterStore } from "./cluster";
+import { readCluster } from "./cluster-objects";
+import { list } from "./list";
 import { readStates } from "./read-states";
 import { publicInputs, requireStoreAddress, selectDriver } from "./stack-driver";
-import type { States } from "./states";
-import { classifyAccount, classifyBucket } from "./status";
-import { type OpenStore, type Scan, scanAccounts, scanBuckets, withStore } from "./store";
-import { renderTable } from "./table";
+import { withStore } from "./store";
 
-const help = `Usage: pulumi-cosi inventory [--stack <name> | --state <file>...] [--json]
+const help = `Usage: pulumi-cosi inventory [--stack <name> | --state <file>...] [--claims] [--json]
        pulumi-cosi inventory --adopt <bucket>... --out <folder>
 
 List the buckets and accounts of an S3 store, or generate a program that adopts buckets.
@@ -22,6 +21,7 @@ stack's state from Pulumi.
 
 Examples:
   pulumi-cosi inventory
+  pulumi-cosi inventory --claims
   pulumi-cosi inventory --state dev.json prod.json --json
   pulumi-cosi inventory --adopt photos logs --out adopted
 
@@ -29,6 +29,8 @@ Options:
   --stack <name>        The stack (default: the current one)
   --state <file>...     Output of pulumi stack export, or - for standard input
   --driver <name>       The Driver whose store to list, if the states use several
+  --claims              Also read the claims and accesses of the stack's cluster, or of the
+                        one that --kubeconfig or --context names
   --json                Print JSON instead of tables
   --adopt <bucket>...   Write a program that adopts these buckets with their current settings
   --out <folder>        Folder for that program. It must not contain another project
@@ -39,6 +41,12 @@ Statuses:
   orphaned      Created by one of those stacks, but no longer in its state
   other-stack   Created by another stack, or by one that was destroyed
   foreign       Not created by a stack through the bundled driver
+
+Further statuses with --claims:
+  claimed       Used by a Bucket, a claim or an access in the cluster
+  in-use        A bucket without a claim, on which an access or a stack still has a key
+  unclaimed     Created by this driver for no stack, and used by nothing in that cluster
+                or in the given states. Another cluster may still use it
 
 The store and the source of its credentials come from the states' Driver with s3.
 Without one, or if S3_DRIVER_S3_ENDPOINT is set, the variables of cosi-driver-s3 apply:
@@ -78,10 +86,14 @@ export const inventoryCommand: Command = {
     if (driver === undefined) requireStoreAddress(options, terminal.environment);
     const cluster = driver ? publicInputs(driver) : options.cluster;
     const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
-    const config = states.isFromPulumi && usesCluster ? await readClusterConfig(options.stack, terminal) : {};
+    const needsConfig = states.isFromPulumi && (usesCluster || options.claims !== undefined);
+    const config = needsConfig ? await readClusterConfig(options.stack, terminal) : {};
+    const { claims } = options;
+    const readClaims = claims && (() => readCluster(claims, states, config, warn));
     return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
       withStore(environment, warn, async (store) => {
-        if (options.adopt === undefined) return list(store, states, options.json, terminal, warn);
+        if (options.adopt === undefined)
+          return list(store, states, { json: options.json, readClaims }, terminal, warn);
         terminal.out(
           await adoptBuckets(
             store,
@@ -96,37 +108,3 @@ export const inventoryCommand: Command = {
     );
   },
 };
-
-async function list(
-  store: OpenStore,
-  states: States,
-  json: boolean,
-  terminal: Terminal,
-  warn: (text: string) => void,
-): Promise<number> {
-  const scans = {
-    buckets: await scanBuckets(store, terminal),
-    accounts: await scanAccounts(store, terminal),
-  };
-  const displaced = scans.buckets.entries.filter(({ id }) => id !== undefined);
-  const buckets = scans.buckets.entries.map((entry) => classifyBucket(entry, states, displaced));
-  const accounts = scans.accounts.entries.map((entry) => classifyAccount(entry, states));
-  const incomplete = Object.entries<Scan>(scans).flatMap(([noun, scan]) =>
-    scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,
-  );
-  incomplete.forEach(warn);
-  const { records } = store.backend.unsupported;
-  if (records !== undefined)
-    warn(`Buckets count as foreign unless a state has them, and none as orphaned: ${records}.`);
-  const unreadable = [...buckets, ...accounts].filter(({ problem }) => problem !== undefined).length;
-  if (unreadable > 0)
-    warn(
-      `${unreadable} ownership record(s) could not be read. They count as foreign unless a state has them.`,
-    );
-  terminal.out(
-    json
-      ? `${JSON.stringify({ store: store.address, buckets, accounts, incomplete }, undefined, 2)}\n`
-      : `${renderTable("bucket", buckets, terminal.screen)}\n${renderTable("account", accounts, terminal.screen)}`,
-  );
-  return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
-}

@@ -9,11 +9,19 @@ import { States } from "./states";
 
 /** Reads the given states, or else that of the project in the working directory. */
 export async function readStates(options: InventoryArguments, terminal: Terminal): Promise<States> {
-  const { states: files, stack, driver } = options;
+  const { states: files, stack, driver, claims } = options;
   const states = new States();
   for (const file of files) states.add(...(await readStateFile(file, terminal)));
+  if (claims && states.hidesResources) {
+    throw new InputError(
+      "A state has encrypted values that identify its buckets or accounts, so --claims could report them as unclaimed. " +
+        "Export it with pulumi stack export --show-secrets.",
+    );
+  }
   if (files.length > 0 || (stack === undefined && !isInProject(terminal.folder))) return states;
   try {
+    // The kubeconfig of the stack's cluster is a secret.
+    if (claims) return await exported([...stackArguments(stack), "--show-secrets"], terminal);
     const encrypted = await exported(stackArguments(stack), terminal);
     // Decrypting needs the stack's passphrase or key, which most stacks can do without.
     return encrypted.needsSecrets
@@ -23,7 +31,7 @@ export async function readStates(options: InventoryArguments, terminal: Terminal
     const { environment } = terminal;
     const hasStore =
       isStoreGiven(options, environment) || optional(environment, s3Variables.region) !== undefined;
-    if (!(error instanceof InputError) || !hasStore || (stack ?? driver) !== undefined) throw error;
+    if (!(error instanceof InputError) || !hasStore || (stack ?? driver ?? claims) !== undefined) throw error;
     states.warnings.push(`No state is compared with the store. ${error.message.replaceAll("\n", " ")}`);
     return states;
   }

@@ -2,12 +2,15 @@ import { accountNameOf } from "../../drivers/s3/contracts/cosi-2020-07/account-n
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { ownerOf } from "../../provider/contracts/metadata";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
+import { readList } from "../../provider/util/values";
 import { resourcesIn, withoutSecretWrappers } from "../exported-state";
 import { waitingKeys } from "../review/old-keys";
 import { readState } from "../review/preview";
 import { grantsAtCreate, nameOfUrn, typeOfUrn } from "../review/resources";
 import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } from "../review/values";
 import { originOf } from "../../provider/contracts/origin";
+import type { ClusterChoice } from "./cluster-objects";
+import { Index } from "./name-index";
 import type { StoredDriver } from "./stack-driver";
 
 /** A resource that refers to a bucket or an account. */
@@ -22,19 +25,25 @@ export interface StateResource {
 /** The buckets, accounts and owners of the given states. */
 export class States {
   /** By bucket name. */
-  readonly buckets = new Index();
+  readonly buckets = new Index<StateResource>();
   /** By user name, in the form of {@link plainUserName}. */
-  readonly users = new Index();
+  readonly users = new Index<StateResource>();
   /** By the account name of the grant, which is known even if the grant was interrupted. */
-  readonly grants = new Index();
+  readonly grants = new Index<StateResource>();
   /** By bucket name: the `cosi-2020-02` buckets, whose user names are secret. */
-  readonly bucketAccounts = new Index();
+  readonly bucketAccounts = new Index<StateResource>();
+  /** By bucket name: the accesses that have rights on it. */
+  readonly grantedBuckets = new Index<StateResource>();
+  /** The clusters of the stacks' Kubernetes objects, by the UID of `kube-system`. */
+  readonly clusters = new Map<string, ClusterChoice>();
   /** The `project/stack` of each owner. */
   readonly owners = new Map<string, string>();
   readonly drivers: StoredDriver[] = [];
   readonly warnings: string[] = [];
   /** An encrypted value identifies a resource or configures a store. */
   needsSecrets = false;
+  /** An encrypted value identifies a resource, so a state may use more than the indexes show. */
+  hidesResources = false;
   /** The command has exported the state itself, so it can also read the stack's configuration. */
   isFromPulumi = false;
 
@@ -46,6 +55,7 @@ export class States {
   add(text: string, source: string): void {
     const resources = Object.values(resourcesIn(text, source)).flat().map(withoutSecretWrappers);
     const hidden = resources.filter((resource) => !this.#addResource(resource));
+    this.hidesResources ||= hidden.length > 0;
     this.needsSecrets ||=
       hidden.length > 0 || this.drivers.some(({ properties }) => containsHidden(properties["s3"]));
     if (resources.length === 0) {
@@ -80,6 +90,12 @@ export class States {
     if (owner !== undefined) this.owners.set(owner, `${project}/${stack}`);
     if (typeName(type) === "Driver" && at("s3") !== undefined)
       this.drivers.push({ path: `${project}/${stack}/${nameOfUrn(urn)}`, properties });
+    // A Driver's cluster is that of its store, which need not have the claims.
+    const [clusterUid] = texts("objects.kubernetes.clusterUid", "kubernetes.clusterUid", "clusterUid");
+    if (typeName(type) !== "Driver" && clusterUid !== undefined && !this.clusters.has(clusterUid)) {
+      const target = (field: string) => texts(`objects.kubernetes.${field}`, `kubernetes.${field}`)[0];
+      this.clusters.set(clusterUid, { kubeconfig: target("kubeconfig"), context: target("context") });
+    }
     if (descriptor.manages === undefined) return true;
 
     const isAdopted =
@@ -101,6 +117,10 @@ export class States {
     }
     const [accountId] = texts("accountId");
     const [bucketId] = texts("bucketId");
+    const additional = readList(at("additionalBuckets")).map((one) =>
+      readable(hiddenOrValue(one, "bucketId")),
+    );
+    for (const name of [bucketId, ...additional]) this.grantedBuckets.add(name, entry);
     const addAccount = (id: string | undefined, name: string | undefined, owned: StateResource) => {
       this.users.add(id && plainUserName(id), owned);
       this.grants.add(name, owned);
@@ -111,17 +131,5 @@ export class States {
       addAccount(old.accountId, sent && old.name, { ...entry, replacedAt: old.since });
     if (isHidden(at("driver")) || isHidden(at("retiredAccounts"))) return false;
     return sent !== undefined || !isHidden(at("accountId"));
-  }
-}
-
-class Index {
-  readonly #byName = new Map<string, StateResource[]>();
-
-  add(name: string | undefined, resource: StateResource): void {
-    if (name !== undefined) this.#byName.set(name, [...this.get(name), resource]);
-  }
-
-  get(name: string | undefined): readonly StateResource[] {
-    return (name === undefined ? undefined : this.#byName.get(name)) ?? [];
   }
 }

@@ -4,10 +4,29 @@ import type { StateResource, States } from "./states";
 import type { StoredEntry } from "./store";
 import { type Origin, parseOrigin } from "../../provider/contracts/origin";
 
-/** In the order of the table. */
-export const statuses = ["orphaned", "other-stack", "foreign", "managed"] as const;
+/** In the order of the table. Only `--claims` reports `unclaimed`, `in-use` and `claimed`. */
+export const statuses = [
+  "unclaimed",
+  "in-use",
+  "orphaned",
+  "other-stack",
+  "foreign",
+  "claimed",
+  "managed",
+] as const;
 
 export type Status = (typeof statuses)[number];
+
+/** A Kubernetes object in the output. */
+export interface ClusterObject {
+  readonly kind: string;
+  readonly namespace?: string | undefined;
+  readonly name: string;
+  /** Present while the object is being deleted. */
+  readonly deletionTimestamp?: string | undefined;
+  /** For a Bucket or an ObjectBucket: `<namespace>/<name>` of the claim that it names, which may be gone. */
+  readonly boundTo?: string | undefined;
+}
 
 /** A bucket or an account in the output. Absent values are omitted. */
 export interface InventoryEntry {
@@ -33,6 +52,18 @@ export interface InventoryEntry {
   readonly id?: string | undefined;
   /** Why its record could not be read. */
   readonly problem?: string | undefined;
+  /** With `--claims`: the claims that use a bucket. */
+  readonly claims?: readonly ClusterObject[];
+  /** With `--claims`: the Bucket and ObjectBucket objects that stand for a bucket. */
+  readonly bucketObjects?: readonly ClusterObject[];
+  /** For a bucket that is `in-use`: the name of an account, or the URN of an access, that has rights on it. */
+  readonly usedBy?: string;
+  /** With `--claims`: the size of a bucket, if the store reports it. */
+  readonly bytes?: number | undefined;
+  /** With `--claims`: the BucketAccess of an account. */
+  readonly access?: ClusterObject | undefined;
+  /** With `--claims`: when the account was created, or else its access. */
+  readonly createdAt?: string | undefined;
 }
 
 /** @param displaced The buckets that have lost the alias in their record, which another bucket may have now. */

@@ -23,6 +23,8 @@ import { Progress, type ProgressTerminal } from "./progress";
 export interface StoredEntry extends AliasedBucket {
   /** Why the record could not be read. It is then empty. */
   readonly problem?: string;
+  /** When a user was created, if the store reports it. */
+  readonly createdAt?: string | undefined;
 }
 
 /** A store, reached with the configuration of `cosi-driver-s3`. */
@@ -106,6 +108,26 @@ export function scanBuckets({ backend }: OpenStore, terminal: ProgressTerminal):
   );
 }
 
+/** The sizes in bytes, where one request returns that of a bucket. A size that cannot be read is left out. */
+export async function readSizes(
+  { backend }: OpenStore,
+  buckets: readonly StoredEntry[],
+  terminal: ProgressTerminal,
+): Promise<Map<StoredEntry, number>> {
+  const sizes = new Map<StoredEntry, number>();
+  const { usageOf } = backend.reach;
+  if (usageOf === undefined) return sizes;
+  // The name of a bucket with an `id` may lead to another bucket.
+  const named = buckets.filter(({ id }) => id === undefined);
+  await forEachConcurrently("Reading sizes", named, terminal, async (bucket) => {
+    const usage = await usageOf(bucket.name).catch(() => undefined);
+    // Ceph reports no usage for a bucket that has never had an object.
+    const bytes = usage && (usage.bytes.used ?? 0);
+    if (typeof bytes === "number") sizes.set(bucket, bytes);
+  });
+  return sizes;
+}
+
 /** Omits the users that only hold a bucket's record. A missing permission to list users is no failure. */
 export function scanAccounts({ backend }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
   // The driver's permissions may be limited to its own users.
@@ -139,22 +161,38 @@ export async function scan(
       incomplete ??= page.incomplete;
       progress.update(`Listing ${noun}`, listed.length);
     }
-    const total = listed.length;
-    let done = 0;
-    const worker = async (): Promise<void> => {
-      for (let next = listed.pop(); next !== undefined; next = listed.pop()) {
-        const entry = await withRecord(next, recordOf);
-        if (entry !== undefined) entries.push(entry);
-        progress.update(`Reading ${noun}`, ++done, total);
-      }
-    };
+  } finally {
+    progress.end();
+  }
+  await forEachConcurrently(`Reading ${noun}`, listed, terminal, async (next) => {
+    const entry = await withRecord(next, recordOf);
+    if (entry !== undefined) entries.push({ ...entry, createdAt: next.createdAt?.toISOString() });
+  });
+  return { entries: entries.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))), incomplete };
+}
+
+async function forEachConcurrently<T>(
+  activity: string,
+  items: readonly T[],
+  terminal: ProgressTerminal,
+  task: (item: T) => Promise<void>,
+): Promise<void> {
+  const progress = new Progress(terminal);
+  const remaining = [...items];
+  let done = 0;
+  const worker = async (): Promise<void> => {
+    for (let next = remaining.pop(); next !== undefined; next = remaining.pop()) {
+      await task(next);
+      progress.update(activity, ++done, items.length);
+    }
+  };
+  try {
     await Promise.all(Array.from({ length: concurrentRequests }, worker));
   } finally {
     // After a failure, this stops the other workers.
-    listed.length = 0;
+    remaining.length = 0;
     progress.end();
   }
-  return { entries: entries.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))), incomplete };
 }
 
 /** Backs off for up to about a minute. IAM allows fewer requests a second than the workers send. */

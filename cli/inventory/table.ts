@@ -1,28 +1,46 @@
 import { type Origin, originOf } from "../../provider/contracts/origin";
+import { pathOf } from "../../provider/kubernetes/object";
 import { alignedLines } from "../columns";
 import type { Screen } from "../command";
 import { revokeNowAdvice } from "../review/old-keys";
 import { wrapped } from "../status/layout";
+import { ageOf } from "../status/text";
 import { type InventoryEntry, statuses } from "./status";
+
+type Columns = Record<string, (entry: InventoryEntry) => string | undefined>;
+
+const claimColumns: Record<"bucket" | "account", Columns> = {
+  bucket: {
+    CLAIM: ({ claims = [] }) => claims.map(pathOf).join(", ") || undefined,
+    SIZE: ({ bytes }) => (bytes === undefined ? undefined : sizeText(bytes)),
+  },
+  account: {
+    ACCESS: ({ access }) => access && pathOf(access),
+    AGE: ({ createdAt }) => createdAt && ageOf(createdAt, Date.now()),
+  },
+};
 
 /** One table with a summary line. Entries that need attention come first. */
 export function renderTable(
   noun: "bucket" | "account",
   entries: readonly InventoryEntry[],
   screen?: Screen,
+  hasClaims = false,
 ): string {
   const groups = statuses.map(
     (status) => [status, entries.filter((entry) => entry.status === status)] as const,
   );
   const counts = groups.flatMap(([status, { length }]) => (length === 0 ? [] : `${length} ${status}`));
   if (entries.length === 0) return `No ${noun}s.\n`;
-  const columns: Record<string, (entry: InventoryEntry) => string | undefined> = {
+  const columns: Columns = {
     [noun.toUpperCase()]: ({ name }) => name,
     STATUS: ({ status }) => status,
+    ...(hasClaims && claimColumns[noun]),
     ...(noun === "account"
       ? { BUCKET: ({ bucket }) => bucket }
       : { OWNER: ({ owner, driver }) => owner ?? driver }),
-    DETAILS: (entry) => [detailsOf(entry), ...namesOf(entry)].filter(Boolean).join("; ") || undefined,
+    DETAILS: (entry) =>
+      [detailsOf(entry), ...namesOf(entry), ...notesOf(entry)].filter(Boolean).join("; ") || undefined,
   };
   const rows = groups
     .flatMap(([, group]) => group)
@@ -38,17 +56,18 @@ export function renderTable(
   return `${[...lines, ...summary].join("\n")}\n`;
 }
 
-/** Users copy the names, so no cell is cut. If the table is too wide, the last two cells of a row move below its name. */
+/** Users copy the names, so no cell is cut. If the table is too wide, the cells after a row's status move below its name. */
 function fitted(header: readonly string[], rows: readonly string[][], screen: Screen | undefined): string[] {
   const whole = alignedLines([header, ...rows]);
   if (screen === undefined || whole.every(({ length }) => length <= screen.columns)) return whole;
   const [title = "", ...names] = alignedLines([header, ...rows].map((row) => row.slice(0, 2)));
   const indented = { ...screen, columns: screen.columns - 2 };
-  const below = rows.map(([, , related = "-", details = "-"]) => {
-    const parts = [related === "-" ? "-" : `${header[2]?.toLowerCase() ?? ""} ${related}`, details];
-    return wrapped(parts.filter((part) => part !== "-").join("; "), indented).map(
-      (line) => `  ${line.trim()}`,
+  const labels = header.map((column) => (column === "DETAILS" ? "" : `${column.toLowerCase()} `));
+  const below = rows.map((row) => {
+    const parts = row.flatMap((cell, index) =>
+      index < 2 || cell === "-" ? [] : `${labels[index] ?? ""}${cell}`,
     );
+    return wrapped(parts.join("; "), indented).map((line) => `  ${line.trim()}`);
   });
   return [title, ...names.flatMap((name, index) => [name, ...(below[index] ?? [])])];
 }
@@ -65,6 +84,30 @@ function detailsOf({ resource, replacedAt, origin, stack, problem }: InventoryEn
 function namesOf({ name, aliases, id }: InventoryEntry): string[] {
   const missing = id === name ? "no alias" : `not a global alias, ID ${id ?? ""}`;
   return [...(id === undefined ? [] : [missing]), ...(aliases ? [`also named ${aliases.join(", ")}`] : [])];
+}
+
+/** Explains a status of `--claims` that the other columns do not. */
+function notesOf({ claims = [], bucketObjects = [], access, usedBy }: InventoryEntry): string[] {
+  const terminating = [...claims, ...bucketObjects, ...(access ? [access] : [])].filter(
+    ({ deletionTimestamp }) => deletionTimestamp !== undefined,
+  );
+  const withoutClaim = claims.length === 0 ? bucketObjects : [];
+  return [
+    ...withoutClaim.map(({ kind, name, boundTo }) =>
+      boundTo === undefined
+        ? `${kind} ${name} has no claim`
+        : `${kind} ${name} remains, but its claim ${boundTo} is missing`,
+    ),
+    ...terminating.map(({ kind }) => `its ${kind} is being deleted`),
+    ...(usedBy === undefined ? [] : [`${usedBy} has rights on it`]),
+  ];
+}
+
+/** In the units of a Kubernetes quantity, as a quota is written. */
+function sizeText(bytes: number): string {
+  const units = ["Ki", "Mi", "Gi", "Ti", "Pi"];
+  const index = units.findLastIndex((_, power) => bytes >= 1024 ** (power + 1));
+  return index < 0 ? String(bytes) : `${(bytes / 1024 ** (index + 1)).toFixed(1)}${units[index] ?? ""}`;
 }
 
 function describe({ project = "?", stack = "?", namespace, name = "?" }: Origin): string {

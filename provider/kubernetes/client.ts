@@ -27,6 +27,8 @@ export interface ListOptions {
   limit?: number;
   /** Paths of the fields to keep besides the name. Saves memory on long lists. @default all */
   fields?: readonly (readonly string[])[];
+  /** Fails with 404 if the server does not serve the kind. @default false: an unknown kind has no objects */
+  requiresKind?: boolean;
 }
 
 export interface WriteOptions {
@@ -216,8 +218,8 @@ export class KubernetesClient {
 
   /** Lists all pages. An unknown kind has no objects. Concurrent identical calls share a request. */
   list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
-    const { namespace, fieldSelector, labelSelector, limit, fields } = options;
-    const key = canonical([kind, namespace, fieldSelector, labelSelector, limit, fields]);
+    const { namespace, fieldSelector, labelSelector, limit, fields, requiresKind } = options;
+    const key = canonical([kind, namespace, fieldSelector, labelSelector, limit, fields, requiresKind]);
     return this.#lists.get(key, () => this.#listAll(kind, options));
   }
 
@@ -308,17 +310,29 @@ export class KubernetesClient {
 
   async #listAll(
     kind: KubernetesKind,
-    { namespace, fieldSelector, labelSelector, limit = Number.POSITIVE_INFINITY, fields }: ListOptions,
+    {
+      namespace,
+      fieldSelector,
+      labelSelector,
+      limit = Number.POSITIVE_INFINITY,
+      fields,
+      requiresKind,
+    }: ListOptions,
   ): Promise<readonly KubernetesObject[]> {
     const found: KubernetesObject[] = [];
     let next = "";
     do {
-      const response = await this.#listPage(kind, namespace, {
-        limit: String(Math.min(limit, pageSize)),
-        ...(fieldSelector === undefined ? {} : { fieldSelector }),
-        ...(labelSelector === undefined ? {} : { labelSelector }),
-        ...(next === "" ? {} : { continue: next }),
-      });
+      const response = await this.#listPage(
+        kind,
+        namespace,
+        {
+          limit: String(Math.min(limit, pageSize)),
+          ...(fieldSelector === undefined ? {} : { fieldSelector }),
+          ...(labelSelector === undefined ? {} : { labelSelector }),
+          ...(next === "" ? {} : { continue: next }),
+        },
+        requiresKind,
+      );
       const items = response === undefined ? [] : itemsOf(response);
       found.push(
         ...items.map((item) => (fields === undefined ? asObject(item) : pickFields(asObject(item), fields))),
@@ -342,13 +356,15 @@ export class KubernetesClient {
     kind: KubernetesKind,
     namespace: string | undefined,
     query: Record<string, string>,
+    requiresKind = false,
   ): Promise<Readonly<Record<string, unknown>> | undefined> {
-    return this.#sendUnlessMissing({
+    const request: ApiRequest = {
       method: "GET",
       path: listPath(kind, namespace),
       query,
       about: { verb: "list", kind, reference: { namespace, name: "*" } },
-    });
+    };
+    return requiresKind ? this.#transport.send(request) : this.#sendUnlessMissing(request);
   }
 
   /** @returns `undefined` if the object does not exist. */

@@ -20,6 +20,8 @@ export interface ListedEntry {
   readonly name: string;
   /** The ownership record, if the response contains it. */
   readonly record?: Tags;
+  /** When a user was created, if the response contains it. */
+  readonly createdAt?: Date | undefined;
   /** Its record cannot be read here. For an opt-in region, the error would not say why. */
   readonly isInOtherRegion?: boolean;
   /** Reads the record of a bucket that its name may not identify. Returns undefined if it has been deleted. */

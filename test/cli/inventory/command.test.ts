@@ -8,6 +8,7 @@ import * as path from "node:path";
 import { Readable } from "node:stream";
 import { programSource } from "../../../cli/inventory/program";
 import { scan } from "../../../cli/inventory/store";
+import { FakeClaimsApi } from "../../support/kubernetes/fake-claims-api";
 import { declarationsOf, runInventory, type InventoryReport } from "../../support/stores/inventory";
 
 describe("pulumi-cosi inventory", () => {
@@ -55,6 +56,93 @@ describe("pulumi-cosi inventory", () => {
     assert.match(buckets.at(-1)?.problem ?? "", /403 AccessDenied/);
     assert.match(err, /list of accounts is incomplete: .*AccessDenied/);
     assert.equal(code, 1);
+  });
+
+  describe("with --claims", () => {
+    let api: FakeClaimsApi;
+    const stateWith = (...outputs: object[]) => {
+      const urn = "urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Bucket::photos";
+      const resources = outputs.map((each) => ({ urn, id: "photos", outputs: each }));
+      return () => Promise.resolve(JSON.stringify({ deployment: { resources } }));
+    };
+    const inCluster = (clusterUid: string) => ({
+      objects: { kubernetes: { kubeconfig: api.kubeconfig, clusterUid } },
+    });
+    const run = (...args: string[]) =>
+      runInventory(["--claims", "--kubeconfig", api.kubeconfig, ...args], { environment });
+    const runWithState = (input: () => Promise<string>, ...args: string[]) =>
+      runInventory(["--claims", "--state", "-", ...args], { environment, input });
+
+    beforeEach(async () => {
+      api = await FakeClaimsApi.start();
+    });
+    afterEach(() => {
+      api.stop();
+    });
+
+    it("reads every page of the cluster after the store, and names the cluster", async () => {
+      const requests: string[] = [];
+      const onStore = () => void requests.push("store");
+      fakeStore.on("request", onStore);
+      api.server.on("request", () => requests.push("cluster"));
+      api.lists["buckets"] = names.map((name) => ({ metadata: { name } }));
+      const { out } = await run();
+      fakeStore.off("request", onStore);
+      assert.match(out, /^7 buckets: 7 claimed$/m);
+      assert.ok(out.includes(`from the cluster ${api.url} (kube-system UID ${api.uid}).`), out);
+      assert.equal(requests.lastIndexOf("store") + 1, requests.indexOf("cluster"));
+    });
+
+    for (const [fault, path, code, message] of [
+      ["Buckets are not served", "v1alpha1/buckets", 404, /does not serve the kind Bucket /],
+      ["claims are not served", "/bucketclaims", 404, /does not serve the kind BucketClaim /],
+      ["accesses are forbidden", "/bucketaccesses", 403, /list BucketAccess.*403 Forbidden/],
+      ["a second page has expired", "continue=", 410, /list Bucket.*410/],
+      ["a second page is not found", "continue=", 404, /does not serve the kind Bucket /],
+      ["Rook's claims are forbidden", "/objectbucketclaims", 403, /list ObjectBucketClaim.*403 Forbidden/],
+      ["Rook's group cannot be discovered", "/apis/objectbucket.io", 403, /discover .*403 Forbidden/],
+    ] as const) {
+      it(`fails without a list if ${fault}`, async () => {
+        Object.assign(api.lists, { objectbuckets: [], objectbucketclaims: [] });
+        api.lists["buckets"] = names.map((name) => ({ metadata: { name } }));
+        api.fault = { path, code };
+        const result = await run("--json");
+        assert.deepEqual([result.code, result.out], [3, ""]);
+        assert.match(result.err, message);
+      });
+    }
+
+    it("reads the state's cluster, and rejects another one unless a flag names it", async () => {
+      const own = await runWithState(stateWith(inCluster(api.uid)), "--json");
+      assert.deepEqual((JSON.parse(own.out) as InventoryReport).cluster, { server: api.url, uid: api.uid });
+
+      const other = await runWithState(stateWith(inCluster("other")));
+      assert.deepEqual([other.code, other.out], [3, ""]);
+      assert.match(other.err, /is not the stack's cluster.*--kubeconfig or --context/);
+
+      const both = stateWith(inCluster(api.uid), inCluster("other"));
+      assert.match((await runWithState(both)).err, /several clusters/);
+      const named = await runWithState(both, "--kubeconfig", api.kubeconfig);
+      assert.match(named.err, /also use a cluster that was not read, whose kube-system has the UID other\./);
+      assert.match(named.out, /^7 buckets/m);
+
+      api.fault = { path: "kube-system", code: 403 };
+      assert.match((await runWithState(stateWith(inCluster(api.uid)))).err, /Cannot confirm/);
+    });
+
+    it("fails if a state hides its buckets, or cannot be exported", async () => {
+      const hidden = await runWithState(stateWith({ driver: "[secret]" }), "--kubeconfig", api.kubeconfig);
+      assert.deepEqual([hidden.code, hidden.out], [3, ""]);
+      assert.match(hidden.err, /--show-secrets/);
+
+      // Pulumi is not on this PATH.
+      const project = fs.mkdtempSync(path.join(folder, "project-"));
+      fs.writeFileSync(path.join(project, "Pulumi.yaml"), "");
+      const terminal = { environment: { ...environment, PATH: project }, folder: project };
+      assert.match((await runInventory([], terminal)).err, /No state is compared/);
+      const failed = await runInventory(["--claims", "--kubeconfig", api.kubeconfig], terminal);
+      assert.deepEqual([failed.code, failed.out], [3, ""]);
+    });
   });
 
   it("reports progress for 10,000 buckets, and omits those that are deleted meanwhile", async () => {
@@ -127,6 +215,9 @@ describe("pulumi-cosi inventory", () => {
     [["--adopt", "photos"], /--adopt requires --out/],
     [["--out", "adopted"], /--out requires --adopt/],
     [["--adopt", "photos", "--out", "adopted", "--json"], /--json cannot be used/],
+    [["--adopt", "photos", "--out", "adopted", "--claims"], /--claims cannot be used/],
+    [["--context", "prod"], /require --claims, --service or --secret/],
+    [["--claims", "--context", ""], /must not be empty/],
     [["--state", "-"], /Nothing is piped in/],
     [[], /^(?!.*AWS_REGION).*store's address is unknown.* Set S3_DRIVER_S3_ENDPOINT/s],
   ] as const) {

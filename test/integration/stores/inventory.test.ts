@@ -11,6 +11,7 @@ import type { StoreRequest } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy, type FaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { withEnvironment } from "../../support/environment";
 import { errorWith } from "../../support/errors";
+import { FakeClaimsApi } from "../../support/kubernetes/fake-claims-api";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
@@ -170,6 +171,59 @@ for (const storeName of STORE_NAMES) {
       );
       assert.deepEqual(writes, []);
     });
+
+    // These stores report a size or an age.
+    if (["garage", "ceph", "seaweedfs"].includes(storeName)) {
+      it("matches what the sidecar creates with a cluster's objects, and reports sizes and ages", async () => {
+        const api = await FakeClaimsApi.start();
+        try {
+          for (const name of ["bucket-kept", "bucket-left"]) await server.client.create(name);
+          const [kept, left] = [
+            await server.grant("bucket-kept", "ba-1"),
+            await server.grant("bucket-left", "ba-2"),
+          ];
+          await s3Client(kept).putObject({ Bucket: "bucket-kept", Key: "cat", Body: "x".repeat(4096) });
+          const creationTimestamp = new Date().toISOString();
+          api.lists["bucketclaims"] = [{ metadata: { namespace: "shop", name: "photos", uid: "kept" } }];
+          api.lists["bucketaccesses"] = [
+            { metadata: { namespace: "shop", name: "web", uid: "1", creationTimestamp } },
+          ];
+          writes = [];
+
+          const report = await inventoryReport(
+            environment,
+            undefined,
+            "--claims",
+            "--kubeconfig",
+            api.kubeconfig,
+          );
+          const hasSizes = storeName !== "seaweedfs";
+          assert.deepEqual(
+            report.buckets
+              .filter(({ status }) => status.endsWith("claimed"))
+              .map(({ name, status, bytes }) => [name, status, bytes]),
+            [
+              ["bucket-kept", "claimed", hasSizes ? 4096 : undefined],
+              ["bucket-left", "unclaimed", hasSizes ? 0 : undefined],
+            ],
+          );
+          const accounts = report.accounts.filter(({ status }) => status.endsWith("claimed"));
+          assert.deepEqual(
+            accounts.map(({ name, status, access }) => [name, status, access?.name]),
+            [
+              [kept.accountId, "claimed", "web"],
+              [left.accountId, "unclaimed", undefined],
+            ],
+          );
+          for (const { createdAt = creationTimestamp } of accounts)
+            assert.ok(Math.abs(Date.now() - Date.parse(createdAt)) < 120_000, createdAt);
+          if (storeName === "garage") assert.notEqual(accounts[1]?.createdAt, undefined);
+          assert.deepEqual(writes, []);
+        } finally {
+          api.stop();
+        }
+      });
+    }
 
     it("shows where a bucket and an account were declared, also after the grant is repeated", async () => {
       const origin = {

@@ -6,6 +6,7 @@ import type { InventoryEntry } from "../../../cli/inventory/status";
 import type { Properties } from "../lifecycle";
 
 export interface InventoryReport {
+  readonly cluster?: { readonly server: string; readonly uid: string | null };
   readonly buckets: InventoryEntry[];
   readonly accounts: InventoryEntry[];
 }
@@ -29,9 +30,10 @@ export async function runInventory(args: readonly string[], terminal: Partial<Te
 export async function inventoryReport(
   environment: Terminal["environment"],
   state?: object,
+  ...args: readonly string[]
 ): Promise<InventoryReport> {
   const input = () => Promise.resolve(JSON.stringify(state));
-  const { code, out, err } = await runInventory(["--json", ...(state ? ["--state", "-"] : [])], {
+  const { code, out, err } = await runInventory(["--json", ...args, ...(state ? ["--state", "-"] : [])], {
     environment,
     input,
   });

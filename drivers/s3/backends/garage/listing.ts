@@ -3,7 +3,7 @@ import { unlessGone } from "../../core/store-error";
 import { TAG } from "../../core/tags";
 import { stringMember } from "../admin-api";
 import { decodeRecord } from "../record-text";
-import { type GarageApi, type ListedBucket, MAX_LISTED, labelOf } from "./api";
+import { type GarageApi, type ListedBucket, MAX_LISTED, createdAt, labelOf } from "./api";
 import { ownershipKey, recordedName } from "./ownership";
 
 /** Lists each bucket once, whatever its aliases, and keys as users. */
@@ -38,7 +38,12 @@ export function garageListing(api: GarageApi): Listing {
 function userOf(key: unknown): ListedEntry {
   const name = stringMember(key, "name");
   const record = decodeRecord(name);
-  return { name: TAG.driver in record ? labelOf(key) : name || stringMember(key, "id"), record };
+  const created = createdAt(key);
+  return {
+    name: TAG.driver in record ? labelOf(key) : name || stringMember(key, "id"),
+    record,
+    createdAt: created > 0 ? new Date(created) : undefined,
+  };
 }
 
 function pageOf(entries: readonly ListedEntry[]): ListedPage {

@@ -13,7 +13,10 @@ export function iamListing({ s3, iam }: Store, grantsRoles: boolean, region: str
     async *users() {
       try {
         for await (const { Users = [] } of paginateListUsers({ client: iam, pageSize: 1000 }, {})) {
-          yield { entries: Users.flatMap(({ UserName: name }) => (name === undefined ? [] : { name })) };
+          const entries = Users.flatMap(({ UserName: name, CreateDate: createdAt }) =>
+            name === undefined ? [] : { name, createdAt },
+          );
+          yield { entries };
         }
       } catch (error) {
         // An account that forbids IAM users can still have roles.

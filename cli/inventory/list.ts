@@ -1,0 +1,96 @@
+import type { Terminal } from "../command";
+import { exitCodes } from "../exit-codes";
+import { wrapped } from "../status/layout";
+import { Claims } from "./claims";
+import type { ReadCluster } from "./cluster-objects";
+import type { States } from "./states";
+import { classifyAccount, classifyBucket, type InventoryEntry } from "./status";
+import { type OpenStore, readSizes, type Scan, scanAccounts, scanBuckets } from "./store";
+import { renderTable } from "./table";
+
+interface ListOptions {
+  readonly json: boolean;
+  /** Set with `--claims`. */
+  readonly readClaims: (() => Promise<ReadCluster>) | undefined;
+}
+
+interface Report {
+  readonly cluster?: Pick<ReadCluster, "server" | "uid">;
+  readonly buckets: readonly InventoryEntry[];
+  readonly accounts: readonly InventoryEntry[];
+}
+
+/** Prints the buckets and accounts of a store. @returns the exit code. */
+export async function list(
+  store: OpenStore,
+  states: States,
+  { json, readClaims }: ListOptions,
+  terminal: Terminal,
+  warn: (text: string) => void,
+): Promise<number> {
+  const scans = {
+    buckets: await scanBuckets(store, terminal),
+    accounts: await scanAccounts(store, terminal),
+  };
+  const sizes = readClaims && (await readSizes(store, scans.buckets.entries, terminal));
+  // An object exists before its bucket or account. In the other order, a new claim's bucket would count as unclaimed.
+  const cluster = await readClaims?.();
+
+  const claims = cluster && new Claims(cluster.objects, states, store.driverName);
+  const accounts = scans.accounts.entries.map((stored) => {
+    const entry = classifyAccount(stored, states);
+    return claims?.account(entry, stored) ?? entry;
+  });
+  const displaced = scans.buckets.entries.filter(({ id }) => id !== undefined);
+  const byState = scans.buckets.entries.map((stored) => ({
+    ...classifyBucket(stored, states, displaced),
+    bytes: sizes?.get(stored),
+  }));
+  const hasAllAccounts = scans.accounts.incomplete === undefined;
+  const buckets = claims?.buckets(byState, hasAllAccounts ? accounts : undefined) ?? byState;
+
+  const incomplete = Object.entries<Scan>(scans).flatMap(([noun, scan]) =>
+    scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,
+  );
+  incomplete.forEach(warn);
+  if (claims && !hasAllAccounts)
+    warn("No bucket is reported as unclaimed, because an account that is not listed may use it.");
+  const { records } = store.backend.unsupported;
+  if (records !== undefined)
+    warn(`Buckets count as foreign unless a state has them, and none as orphaned: ${records}.`);
+  const unreadable = [...buckets, ...accounts].filter(({ problem }) => problem !== undefined).length;
+  if (unreadable > 0)
+    warn(
+      `${unreadable} ownership record(s) could not be read. They count as foreign unless a state has them.`,
+    );
+
+  const report = {
+    ...(cluster && { cluster: { server: cluster.server, uid: cluster.uid } }),
+    buckets,
+    accounts,
+  };
+  terminal.out(
+    json
+      ? `${JSON.stringify({ store: store.address, ...report, incomplete }, undefined, 2)}\n`
+      : render(report, terminal),
+  );
+  return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
+}
+
+function render({ cluster, buckets, accounts }: Report, { screen }: Terminal): string {
+  const hasClaims = cluster !== undefined;
+  const tables = [
+    renderTable("bucket", buckets, screen, hasClaims),
+    renderTable("account", accounts, screen, hasClaims),
+  ];
+  if (cluster === undefined) return tables.join("\n");
+  const uid = cluster.uid === null ? "" : ` (kube-system UID ${cluster.uid})`;
+  const hasUnclaimed = [...buckets, ...accounts].some(({ status }) => status === "unclaimed");
+  const caution =
+    "Before you delete anything that is unclaimed, check that no other cluster or stack uses it, and that nobody needs its data.";
+  const lines = [
+    `The claims were read from the cluster ${cluster.server}${uid}.`,
+    ...(hasUnclaimed ? [caution] : []),
+  ];
+  return [...tables, `${lines.flatMap((line) => wrapped(line, screen)).join("\n")}\n`].join("\n");
+}
