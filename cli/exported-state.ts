@@ -1,17 +1,10 @@
 // Gets a stack's state and configuration from Pulumi, and reads exported states.
 import { existsSync } from "node:fs";
 import * as path from "node:path";
+import { maxDepth } from "../provider/util/json-text";
 import { isRecord, isSecretOutput, mapValues, nonEmpty, tryParseJson } from "../provider/util/values";
 import type { Terminal } from "./command";
-import {
-  InputError,
-  maxDepth,
-  maxStackMiB,
-  parsePulumiJson,
-  readFileText,
-  snapshotOf,
-  tooDeep,
-} from "./input";
+import { InputError, maxStackMiB, parsePulumiJson, readFileText, snapshotOf, tooDeep } from "./input";
 import { hiddenOrValue, readable } from "./review/values";
 import { runPulumi } from "./run-pulumi";
 import { UsageError } from "./usage-error";

@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import { stat } from "node:fs/promises";
 import { createGunzip, gunzipSync } from "node:zlib";
 import { errorText } from "../provider/util/error-text";
+import { isTooDeep, maxDepth } from "../provider/util/json-text";
 import { isRecord, tryParseJson } from "../provider/util/values";
 
 /** Input that cannot be read or exceeds a limit. */
@@ -11,8 +12,6 @@ export class InputError extends Error {}
 export const maxStackMiB = 500;
 /** Size limit of a kubectl listing. */
 export const maxListMiB = 64;
-/** Nesting limit of objects and arrays. */
-export const maxDepth = 200;
 
 const mebibyte = 1024 * 1024;
 
@@ -101,15 +100,7 @@ export function parsePulumiJson(text: string, source: string, advice: string): R
 
 /** Checks the nesting of JSON text before it is parsed. @throws InputError */
 export function checkJsonDepth(json: string, source: string): void {
-  let depth = 0;
-  let inString = false;
-  for (let index = 0; index < json.length; index++) {
-    const character = json[index];
-    if (character === '"') inString = !inString;
-    else if (inString) index += character === "\\" ? 1 : 0;
-    else if (character === "}" || character === "]") depth--;
-    else if ((character === "{" || character === "[") && ++depth > maxDepth) throw tooDeep(source);
-  }
+  if (isTooDeep(json)) throw tooDeep(source);
 }
 
 /** The error for input above {@link maxDepth}. */

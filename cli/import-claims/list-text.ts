@@ -1,7 +1,8 @@
 import { loadAll, YAMLException } from "js-yaml";
 import { errorText } from "../../provider/util/error-text";
 import { isRecord } from "../../provider/util/values";
-import { InputError, checkJsonDepth, maxDepth, tooDeep } from "../input";
+import { maxDepth } from "../../provider/util/json-text";
+import { InputError, checkJsonDepth, tooDeep } from "../input";
 
 /** The command that produces a complete input. */
 export const listing = "kubectl get obc,ob,sc -A -o json";

@@ -1,8 +1,7 @@
 // Compares the lifecycle rules of a bucket's `settings`.
 import { expiryFields } from "../../policy/resources/deletion";
-import { toList } from "../../policy/resources/policy-document";
 import type { Properties } from "../../policy/resources/properties";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, toList } from "../../provider/util/values";
 import { containsHidden, readable } from "./values";
 
 /** Describes each new expiry, such as `expiry 90 → 9 days`, unless an old rule expired the same objects as early. */

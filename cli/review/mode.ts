@@ -1,7 +1,6 @@
-import { toList } from "../../policy/resources/policy-document";
 import { rightsOfModes } from "../../provider/contracts/extension/key-rights";
 import { resourceTypes } from "../../provider/models/descriptors";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, toList } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { isAccess } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown, knownProperties, readable } from "./values";

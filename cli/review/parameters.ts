@@ -1,6 +1,7 @@
-import { parseStrictJson } from "../../policy/resources/policy-document";
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
+import { depthProblem, parseStrictJson } from "../../provider/util/json-text";
 import { canonical, isRecord } from "../../provider/util/values";
+import { InputError } from "../input";
 import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import { daysText } from "./expiry";
 import type { Effect, Finding } from "./finding";
@@ -68,8 +69,14 @@ export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
  *
  * @param subject Such as `bucket photos`.
  * @param isOpened Its policy is already reported as anonymous access.
+ * @throws InputError if a new policy or lifecycle document is nested too deeply.
  */
 export function parameterEffects(subject: string, step: PlannedStep, isOpened: boolean): Effect[] {
+  for (const { key } of riskyParameters) {
+    const problem = depthProblem(textIn(step.after?.inputs["parameters"], key) ?? "");
+    if (problem !== undefined)
+      throw new InputError(`parameters.${key} of ${step.name} ${problem}. Correct it in the program.`);
+  }
   return riskyParameters
     .filter(({ key }) => key !== "bucketPolicy" || !isOpened)
     .flatMap((parameter) => effectOf(subject, step, parameter));

@@ -1,4 +1,4 @@
-import { toList } from "../../policy/resources/policy-document";
+import { toList } from "../../provider/util/values";
 import type { Properties } from "../../policy/resources/properties";
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
 import {

@@ -1,14 +1,13 @@
 // Turns the driver's response into the list of those who can reach a bucket. Makes no request.
 import type { GetBucketReachResponse } from "../../gen/extension.v1/pulumicosi/extension/v1/reach";
-import { readBucketPolicy } from "../../policy/resources/bucket-policy";
 import { policyFor } from "../../provider/contracts/extension/policy";
 import {
-  permissionsIn,
-  principalsOf,
-  statementsOf,
-  type BucketPermission,
   type PolicyStatement,
-} from "../../provider/contracts/extension/policy-rights";
+  principalsOf,
+  readPolicy,
+} from "../../provider/contracts/extension/policy-document";
+import { type BucketPermission, permissionsIn } from "../../provider/contracts/extension/policy-rights";
+import { isPublic } from "../../provider/contracts/extension/public-statement";
 import { readList, readString } from "../../provider/util/values";
 import { containsHidden, hiddenOrValue } from "../review/values";
 import type { Entry } from "./stored-access";
@@ -31,8 +30,8 @@ export function holdersIn(
   declarations: readonly Entry[],
 ): Holder[] {
   const isSecret = hasSecretPolicy(declarations);
-  const statements = statementsOf(response.policy);
-  const denials = statements.filter((one) => one["Effect"] === "Deny" && principalsOf(one).includes("*"));
+  const { statements } = readPolicy(response.policy);
+  const denials = statements.filter((one) => one.Effect === "Deny" && principalsOf(one).includes("*"));
   const holder = (kind: string, id: string, own: readonly PolicyStatement[]): Holder => {
     const permissions = permissionsIn([...own, ...denials], bucket);
     const shown = isSecret
@@ -90,14 +89,6 @@ export function policyRemedy(declarations: readonly Entry[]): string {
     );
   if (declarations.some(managesPolicy)) return "Run `pulumi up --refresh` to restore the program's policy.";
   return "The program does not declare that. Remove the statement in the store, or declare it in settings.policy.";
-}
-
-/** `review` and the policy pack use the same rule, so a policy that they call private is private here too. */
-function isPublic(statement: PolicyStatement): boolean {
-  return (
-    statement["Effect"] === "Allow" &&
-    readBucketPolicy(JSON.stringify({ Statement: statement })).rights.length > 0
-  );
 }
 
 export function withoutPrefixes(permissions: readonly BucketPermission[]): BucketPermission[] {

@@ -1,13 +1,8 @@
 // Decides whether a key has the rights that were granted, from the driver's requests with it and the bucket policy.
 import type { GrantedRights } from "../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import type { GetBucketReachResponse } from "../../gen/extension.v1/pulumicosi/extension/v1/reach";
-import {
-  bucketRights,
-  denialsIn,
-  textsIn,
-  type BucketRight,
-  type PolicyStatement,
-} from "../../provider/contracts/extension/policy-rights";
+import { type PolicyStatement, textsIn } from "../../provider/contracts/extension/policy-document";
+import { bucketRights, denialsIn, type BucketRight } from "../../provider/contracts/extension/policy-rights";
 import { isUnchecked } from "../../provider/keys/lineage";
 import { command, quote } from "../../provider/util/quote";
 import { declaredPolicies, hasSecretPolicy, policyRemedy } from "./bucket-holders";

@@ -1,5 +1,6 @@
-import { isRecord } from "../../provider/util/values";
-import { parseStatements, toList, type Statement } from "./policy-document";
+import { type PolicyStatement, readPolicy } from "../../provider/contracts/extension/policy-document";
+import { isPublic } from "../../provider/contracts/extension/public-statement";
+import { toList } from "../../provider/util/values";
 
 export type AnonymousRight = "read" | "write";
 
@@ -13,21 +14,21 @@ const all: readonly AnonymousRight[] = ["read", "write"];
 
 /** Returns the rights that an S3 bucket policy gives to anonymous callers. */
 export function readBucketPolicy(text: string): PublicAccess {
-  const statements = parseStatements(text);
+  const statements = text === "" ? undefined : certainStatements(text);
   if (statements === undefined) return { rights: all, isAmbiguous: true };
   const rights = statements.filter(isPublic).flatMap(rightsOfStatement);
   return { rights: [...new Set(rights)].sort(), isAmbiguous: false };
 }
 
-/** Source: Amazon S3, bucket policies, anonymous principal. NotPrincipal includes anonymous callers. */
-function isPublic(statement: Statement): boolean {
-  if (statement.get("effect") === "Deny" || needsCredentials(statement.get("condition"))) return false;
-  return statement.has("notprincipal") || !namesPrincipals(statement.get("principal"));
+/** Returns `undefined` for an invalid or ambiguous policy. The callers count an unknown effect as `Allow`. */
+export function certainStatements(text: string): readonly PolicyStatement[] | undefined {
+  const { statements, problem } = readPolicy(text);
+  return problem === undefined || problem === "unknown-effect" ? statements : undefined;
 }
 
-function rightsOfStatement(statement: Statement): readonly AnonymousRight[] {
-  const actions = toList(statement.get("action"));
-  if (statement.has("notaction") || actions.length === 0) return all;
+function rightsOfStatement(statement: PolicyStatement): readonly AnonymousRight[] {
+  const actions = toList(statement.Action);
+  if (statement.NotAction !== undefined || actions.length === 0) return all;
   return actions.flatMap(rightsOfAction);
 }
 
@@ -40,57 +41,4 @@ function rightsOfAction(action: unknown): readonly AnonymousRight[] {
   // A wildcard after such a prefix matches read and write actions.
   const mayRead = wild.length > 0 && readingActions.some((reading) => reading.startsWith(fixed));
   return mayRead ? all : ["write"];
-}
-
-/** Source: IAM, JSON policy elements, Principal. */
-const kinds: readonly string[] = ["aws", "canonicaluser", "federated", "service"];
-
-/** True if all principals are explicit. Some stores treat any other form as public. */
-function namesPrincipals(principal: unknown): boolean {
-  if (!isRecord(principal)) return namesCallers(principal);
-  const entries = Object.entries(principal);
-  return (
-    entries.length > 0 &&
-    entries.every(([kind, names]) => kinds.includes(kind.toLowerCase()) && namesCallers(names))
-  );
-}
-
-/** True for a non-empty list of names without wildcards or policy variables. */
-function namesCallers(value: unknown): boolean {
-  const values = toList(value);
-  return values.length > 0 && values.every((name) => typeof name === "string" && namesCaller.test(name));
-}
-
-/** S3 gives callers without credentials the user id and the account `anonymous`. Source: IAM, condition keys, aws:PrincipalAccount. */
-const namesCaller = /^(?!(?:.*[:/])?anonymous$)[^*?$]+$/is;
-
-/**
- * Case-insensitive condition keys that identify the caller. Source: Amazon S3, the meaning of "public". Principal tags
- * do not count, because callers set their own.
- */
-const callerKeys: readonly string[] = [
-  "aws:principalaccount",
-  "aws:principalarn",
-  "aws:principalorgid",
-  "aws:principalorgpaths",
-  "aws:principalservicename",
-  "aws:userid",
-];
-
-/** Operators that fail if the key is absent, unlike `…IfExists`, `ForAllValues:…` and the negated ones. */
-const requiringOperator =
-  /^(ForAnyValue:)?(StringEquals|StringEqualsIgnoreCase|StringLike|ArnEquals|ArnLike)$/;
-
-/** True if only authenticated callers can satisfy the condition. */
-function needsCredentials(condition: unknown): boolean {
-  if (!isRecord(condition)) return false;
-  // All parts of a condition must hold, so one is enough.
-  return Object.entries(condition).some(
-    ([operator, operands]) =>
-      requiringOperator.test(operator) &&
-      isRecord(operands) &&
-      Object.entries(operands).some(
-        ([key, value]) => callerKeys.includes(key.toLowerCase()) && namesCallers(value),
-      ),
-  );
 }

@@ -1,8 +1,8 @@
+import { parseStrictJson } from "../../provider/util/json-text";
 import type { FieldWithRisk } from "../../provider/contracts/extension/setting-table";
-import { isRecord } from "../../provider/util/values";
+import { isRecord, toList } from "../../provider/util/values";
 import { expiryFields } from "./deletion";
 import type { InspectedResource } from "./inspected-resource";
-import { parseStrictJson, toList } from "./policy-document";
 import { isGiven, itemPaths, parentPath, read, valueAt, type Properties } from "./properties";
 
 export type Problem = readonly [problem: string, remedy: string];

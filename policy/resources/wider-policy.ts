@@ -1,6 +1,7 @@
-import { canonical, isRecord } from "../../provider/util/values";
+import type { PolicyStatement } from "../../provider/contracts/extension/policy-document";
+import { canonical, isRecord, toList } from "../../provider/util/values";
 import { matchesAny } from "../globs";
-import { toList, parseStatements, type Statement } from "./policy-document";
+import { certainStatements } from "./bucket-policy";
 
 /** True if the new policy may allow more or deny less than the old one. An empty string means no policy. */
 export function isWiderPolicy(before: string, after: string): boolean {
@@ -15,35 +16,35 @@ export function isWiderPolicy(before: string, after: string): boolean {
 }
 
 /** `${bucket}` has the same value in both policies, unlike a policy variable. */
-function statementsIn(text: string): readonly Statement[] | undefined {
-  return text === "" ? [] : parseStatements(text.replaceAll("${bucket}", "<bucket>"));
+function statementsIn(text: string): readonly PolicyStatement[] | undefined {
+  return certainStatements(text.replaceAll("${bucket}", "<bucket>"));
 }
 
-function denies(statement: Statement): boolean {
-  return statement.get("effect") === "Deny";
+function denies(statement: PolicyStatement): boolean {
+  return statement.Effect === "Deny";
 }
 
-function allows(statement: Statement): boolean {
+function allows(statement: PolicyStatement): boolean {
   return !denies(statement);
 }
 
-function areCovered(narrow: readonly Statement[], wide: readonly Statement[]): boolean {
+function areCovered(narrow: readonly PolicyStatement[], wide: readonly PolicyStatement[]): boolean {
   return narrow.every((statement) => wide.some((other) => covers(other, statement)));
 }
 
 /** Elements that are compared as sets. */
-const lists = ["principal", "action", "resource"];
-const exceptions = ["notprincipal", "notaction", "notresource"];
+const lists = ["Principal", "Action", "Resource"] as const;
+const exceptions = ["NotPrincipal", "NotAction", "NotResource"] as const;
 
-function covers(wide: Statement, narrow: Statement): boolean {
-  const isSame = (name: string): boolean => canonical(wide.get(name)) === canonical(narrow.get(name));
+function covers(wide: PolicyStatement, narrow: PolicyStatement): boolean {
+  const isSame = (name: keyof PolicyStatement): boolean => canonical(wide[name]) === canonical(narrow[name]);
   return (
     exceptions.every(isSame) &&
-    (!wide.has("condition") || isSame("condition")) &&
+    (wide.Condition === undefined || isSame("Condition")) &&
     lists.every((name) => {
-      const [texts, patterns] = [textsOf(narrow.get(name)), textsOf(wide.get(name))];
+      const [texts, patterns] = [textsOf(narrow[name]), textsOf(wide[name])];
       if (texts.length === 0) return isSame(name);
-      return texts.every((text) => isWithin(text, patterns, name === "action"));
+      return texts.every((text) => isWithin(text, patterns, name === "Action"));
     })
   );
 }

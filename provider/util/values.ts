@@ -42,6 +42,12 @@ export function readStringMap(value: unknown): Record<string, string> {
   );
 }
 
+/** Normalizes a value that may be absent, a single item or a list. */
+export function toList(value: unknown): readonly unknown[] {
+  if (value === undefined) return [];
+  return Array.isArray(value) ? value : [value];
+}
+
 /** Returns `undefined` for missing or invalid JSON. */
 export function tryParseJson(text = ""): unknown {
   try {

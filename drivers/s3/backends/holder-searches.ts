@@ -1,11 +1,10 @@
 // The searches for the holders of a bucket that several stores share.
 import { GetBucketAclCommand, type S3Client } from "@aws-sdk/client-s3";
+import { readPolicy } from "../../../provider/contracts/extension/policy-document";
 import {
   type BucketRight,
-  type PolicyStatement,
   onWholeBucket,
   permissionsIn,
-  statementsOf,
 } from "../../../provider/contracts/extension/policy-rights";
 import { Semaphore } from "../../../provider/util/locks";
 import { quote } from "../../common/text";
@@ -50,13 +49,19 @@ export type Policies = ReadonlyMap<string, unknown>;
 
 /** The rights that a user has through its policies. A denial in one of them also limits the others. */
 export function holderWith(id: string, record: Tags | undefined, policies: Policies, bucket: string): Holder {
-  const withName = (policy: unknown): PolicyStatement[] =>
-    statementsOf(
-      JSON.stringify({ Statement: statementsOf(policy) }).replaceAll("${aws:username}", () =>
-        JSON.stringify(id).slice(1, -1),
-      ),
+  const all = [...policies].map(([name, policy]) => {
+    const { document, problem } = readPolicy(policy);
+    if (problem === "malformed") {
+      throw new DriverError(
+        "failed-precondition",
+        `policy ${quote(name)} of ${quote(id)} is not a valid JSON policy, so its rights are unknown`,
+      );
+    }
+    const withName = JSON.stringify(document ?? {}).replaceAll("${aws:username}", () =>
+      JSON.stringify(id).slice(1, -1),
     );
-  const all = [...policies].map(([name, policy]) => ({ name, statements: withName(policy) }));
+    return { name, statements: readPolicy(withName).statements };
+  });
   const granting = all.filter(({ statements }) => permissionsIn(statements, bucket).length > 0);
   return {
     id,
@@ -95,7 +100,14 @@ export async function* listedHolders(
 function roleHolders({ name, record }: ListedEntry, bucket: string): Holder[] {
   if (record?.[TAG.bucket] !== bucket) return [];
   const policy = accessPolicy(permissionsOf(bucket, record, []), "aws");
-  return [{ id: name, record, source: "its role", permissions: permissionsIn(statementsOf(policy), bucket) }];
+  return [
+    {
+      id: name,
+      record,
+      source: "its role",
+      permissions: permissionsIn(readPolicy(policy).statements, bucket),
+    },
+  ];
 }
 
 export const UNLISTED_ROLES =

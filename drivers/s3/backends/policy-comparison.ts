@@ -1,11 +1,15 @@
 // Compares the policy of an account with the one that the driver writes for it.
+import {
+  type PolicyStatement,
+  readPolicy,
+  textsIn,
+} from "../../../provider/contracts/extension/policy-document";
 import { unordered } from "../../../provider/contracts/extension/unordered";
-import { isRecord, readRecord, tryParseRecord } from "../../../provider/util/values";
-import type { RightsChange } from "../../common/account-service";
+import { readRecord } from "../../../provider/util/values";
+import { matchesPattern } from "../../../provider/util/wildcards";
+import type { RightsChange, Unchecked } from "../../common/account-service";
+import { DriverError } from "../../common/driver-error";
 import { ATTRIBUTE_ACTIONS } from "./access-policy";
-
-/** A statement as a store returns it. */
-export type StoredStatement = Readonly<Record<string, unknown>>;
 
 /** One action of a statement on one resource. */
 interface Rule {
@@ -24,13 +28,31 @@ const OPTIONAL_ACTIONS = [
   "admin:ChangeMyPassword",
 ];
 
-export function statementsIn(policy: string | undefined): StoredStatement[] {
-  return [tryParseRecord(policy)?.["Statement"]].flat().filter(isRecord);
+const UNREADABLE =
+  "a policy of the account is not valid JSON, or has a duplicate key, an unknown key or an unknown effect; " +
+  "correct it in the store";
+
+/** Explains why an account's rights cannot be compared, if one of its policies cannot be read unambiguously. */
+export function unreadable(...policies: readonly unknown[]): Unchecked | undefined {
+  const hasProblem = policies.some((policy) => readPolicy(policy).problem !== undefined);
+  return hasProblem ? { reason: UNREADABLE, isPermanent: false } : undefined;
+}
+
+/**
+ * The statements of an account's policy.
+ *
+ * @throws DriverError `failed-precondition` if it cannot be read unambiguously. A policy that was derived from a wrong
+ * reading could drop a restriction, or the rights that an application needs.
+ */
+export function statementsIn(policy: unknown): readonly PolicyStatement[] {
+  const { statements, problem } = readPolicy(policy);
+  if (problem !== undefined) throw new DriverError("failed-precondition", UNREADABLE);
+  return statements;
 }
 
 /** @param tolerated - statements that the driver writes only in some cases. */
 export function comparePolicy(
-  actual: readonly StoredStatement[],
+  actual: readonly PolicyStatement[],
   written: string,
   tolerated: readonly object[] = [],
 ): RightsChange {
@@ -51,13 +73,13 @@ export function comparePolicy(
 }
 
 /** True if the statements allow anything that the written policy does not. */
-export function allowsMore(statements: readonly StoredStatement[], written: string): boolean {
+export function allowsMore(statements: readonly PolicyStatement[], written: string): boolean {
   return without(rulesOf(statements, "Allow"), rulesOf(statementsIn(written), "Allow")).length > 0;
 }
 
 /** The policy that allows only what both the actual and the written one allow, and denies what either denies. */
 export function narrowedPolicy(
-  actual: readonly StoredStatement[],
+  actual: readonly PolicyStatement[],
   written: string,
   tolerated: readonly object[] = [],
 ): string {
@@ -77,31 +99,31 @@ export function narrowedPolicy(
   return JSON.stringify({ Version: "2012-10-17", Statement });
 }
 
-function intersection(statement: StoredStatement, limit: StoredStatement): StoredStatement[] {
-  const common = (element: string, ignoresCase: boolean) => {
-    const [one, other] = [stringsIn(statement[element]), stringsIn(limit[element])];
+function intersection(statement: PolicyStatement, limit: PolicyStatement): PolicyStatement[] {
+  const common = (element: "Action" | "Resource", ignoreCase: boolean) => {
+    const [one, other] = [textsIn(statement[element]), textsIn(limit[element])];
     const within = (some: string[], patterns: string[]) =>
-      some.filter((value) => patterns.some((pattern) => matches(pattern, value, ignoresCase)));
+      some.filter((value) => patterns.some((pattern) => matchesPattern(pattern, value, { ignoreCase })));
     return [...new Set([...within(one, other), ...within(other, one)])];
   };
   const [Action, Resource] = [common("Action", true), common("Resource", false)];
   if (Action.length === 0 || Resource.length === 0) return [];
-  const Condition = { ...readRecord(statement["Condition"]) };
-  for (const [operator, values] of Object.entries(readRecord(limit["Condition"])))
+  const Condition = { ...readRecord(statement.Condition) };
+  for (const [operator, values] of Object.entries(readRecord(limit.Condition)))
     Condition[operator] = { ...readRecord(Condition[operator]), ...readRecord(values) };
   return [{ Effect: "Allow", Action, Resource, ...(Object.keys(Condition).length > 0 && { Condition }) }];
 }
 
-function rulesOf(statements: readonly StoredStatement[], effect: "Allow" | "Deny"): Rule[] {
+function rulesOf(statements: readonly PolicyStatement[], effect: "Allow" | "Deny"): Rule[] {
   return statements
     .filter(({ Effect }) => Effect === effect)
     .flatMap((statement) => {
-      const valuesOf = (element: string) => {
-        const [values, excluded] = [stringsIn(statement[element]), stringsIn(statement[`Not${element}`])];
+      const valuesOf = (element: "Action" | "Resource") => {
+        const [values, excluded] = [textsIn(statement[element]), textsIn(statement[`Not${element}`])];
         if (excluded.length > 0) return [`all but ${excluded.sort().join(", ")}`];
         return values.length > 0 ? values : ["*"];
       };
-      const conditions = Object.entries(readRecord(statement["Condition"])).flatMap(([operator, values]) =>
+      const conditions = Object.entries(readRecord(statement.Condition)).flatMap(([operator, values]) =>
         Object.entries(readRecord(values)).map(([key, value]) => `${operator} ${key} ${unordered(value)}`),
       );
       // The statement of the ownership record grants nothing.
@@ -114,8 +136,8 @@ function rulesOf(statements: readonly StoredStatement[], effect: "Allow" | "Deny
 /** The rules that none of the others includes. */
 function without(rules: readonly Rule[], others: readonly Rule[]): Rule[] {
   const includes = (wide: Rule, rule: Rule) =>
-    matches(wide.action, rule.action, true) &&
-    matches(wide.resource, rule.resource, false) &&
+    matchesPattern(wide.action, rule.action, { ignoreCase: true }) &&
+    matchesPattern(wide.resource, rule.resource) &&
     wide.conditions.every((condition) => rule.conditions.includes(condition));
   return rules.filter((rule) => !others.some((other) => includes(other, rule)));
 }
@@ -133,14 +155,4 @@ function describe(prefix: string, rules: readonly Rule[]): string[] {
     const actions = new Set(rules.filter((rule) => rule.resource === resource).map(({ action }) => action));
     return `${prefix}${[...actions].sort().join(", ")} on ${resource}`;
   });
-}
-
-/** The driver's patterns end with their wildcard, so no other form has to be understood. */
-function matches(pattern: string, value: string, ignoresCase: boolean): boolean {
-  const [wide, narrow] = ignoresCase ? [pattern.toLowerCase(), value.toLowerCase()] : [pattern, value];
-  return wide === narrow || (wide.endsWith("*") && narrow.startsWith(wide.replace(/\*+$/, "")));
-}
-
-function stringsIn(value: unknown): string[] {
-  return [value].flat().filter((item) => typeof item === "string");
 }

@@ -3,6 +3,7 @@ import type {
   BucketHolder,
   GetBucketReachResponse,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/reach";
+import { readPolicy } from "../../../provider/contracts/extension/policy-document";
 import type { BucketPermission } from "../../../provider/contracts/extension/policy-rights";
 import type { Unchecked } from "../../common/account-service";
 import { DriverError } from "../../common/driver-error";
@@ -78,6 +79,11 @@ export async function findReach(
     anonymousUnchecked.push(
       whyUnchecked({ subject: "bucket policies", permission: "s3:GetBucketPolicy" }, error),
     );
+  }
+  if (readPolicy(policy).problem !== undefined) {
+    const reason =
+      "the bucket policy is invalid or ambiguous, so the store may allow more than it appears to";
+    anonymousUnchecked.push({ reason, isPermanent: true });
   }
   const holders: BucketHolder[] = [];
   for (const search of reach.searches.filter(({ findsAnonymous }) => findsAnonymous ?? withAccounts)) {

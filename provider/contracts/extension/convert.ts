@@ -1,8 +1,9 @@
 import { BucketSettings } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { billionthsOf } from "../../util/quantity";
-import { isRecord, tryParseJson } from "../../util/values";
+import { isRecord } from "../../util/values";
 import type { SettingField, WireSettings } from "./fields";
 import { policyFor } from "./policy";
+import { readPolicy } from "./policy-document";
 import { settingTable, withoutEmptyMembers } from "./setting-table";
 import type { Settings } from "./settings";
 
@@ -22,8 +23,7 @@ export function toWire(settings: Settings, bucketId: string): WireSettings {
 /** The policy with the statement of `publicRead`. */
 function policyOf({ policy, publicRead }: Pick<Settings, "policy" | "publicRead">): string {
   if (publicRead !== true) return policy ?? "";
-  const given = tryParseJson(policy ?? "");
-  const document = isRecord(given) ? given : { Version: "2012-10-17", Statement: [] };
+  const { document = { Version: "2012-10-17", Statement: [] } } = readPolicy(policy ?? "");
   const statement = {
     Effect: "Allow",
     Principal: "*",

@@ -1,8 +1,8 @@
 // Reads what the statements of an S3 policy allow on one bucket. The result is an upper bound: conditions are reported
 // but not evaluated, and a denial counts only if it covers the whole bucket without a condition.
-import { isRecord, readRecord, tryParseRecord } from "../../util/values";
-
-export type PolicyStatement = Readonly<Record<string, unknown>>;
+import { readRecord } from "../../util/values";
+import { matchesPattern } from "../../util/wildcards";
+import { type PolicyStatement, principalsOf, readPolicy, textsIn } from "./policy-document";
 
 /** Some rights on some objects of a bucket. */
 export interface BucketPermission {
@@ -36,18 +36,13 @@ export function onWholeBucket(given: readonly BucketRight[]): BucketPermission[]
   return rights.length === 0 ? [] : [{ rights, objects: "*", isConditional: false }];
 }
 
-export function statementsOf(policy: unknown): PolicyStatement[] {
-  const document = typeof policy === "string" ? tryParseRecord(policy) : readRecord(policy);
-  return [document?.["Statement"]].flat().filter(isRecord);
-}
-
 /** Ignores the principals of the statements. */
 export function permissionsIn(statements: readonly PolicyStatement[], bucket: string): BucketPermission[] {
   const scopesOf = (effect: string, action: string) =>
     statements
-      .filter((statement) => statement["Effect"] === effect && hasAction(statement, `s3:${action}`))
+      .filter((statement) => statement.Effect === effect && hasAction(statement, `s3:${action}`))
       // Ceph 16 ignores a statement with `NotAction`, so such a denial may take nothing away.
-      .filter((statement) => effect === "Allow" || statement["NotAction"] === undefined)
+      .filter((statement) => effect === "Allow" || statement.NotAction === undefined)
       .flatMap((statement) => scopesIn(statement, bucket, action.includes("Object")));
   const isWhole = ({ objects, isConditional }: Scope) => objects === "*" && !isConditional;
   const permissions = new Map<string, BucketPermission>();
@@ -70,7 +65,7 @@ export interface Denials {
   readonly certain: PolicyStatement[];
   /** Like `certain`, if the store applies them to the account. One denied request shows that it does. */
   readonly possible: PolicyStatement[];
-  /** Other statements deny only some requests, by a condition or by the object's name. */
+  /** Other statements deny only some requests, by a condition or by the object's name, or cannot be read. */
   readonly isPartial: boolean;
 }
 
@@ -84,43 +79,40 @@ export function denialsIn(
   // Without the first action of a right, the others are of little use.
   const [action = ""] = actionsOfRight[right];
   const isOnObjects = action.includes("Object");
-  const isAccount = (name: string) => name === "*" || (principal !== "" && matches(principal, name));
+  const isAccount = (name: string) => name === "*" || (principal !== "" && matchesPattern(principal, name));
   const userOf = (name: string) => /:user\/(?:.*\/)?\*?([^/*?$]+)$/.exec(name)?.[1];
   const isOtherUser = (name: string) =>
     !/[*?]/.test(name) && ![undefined, userOf(principal)].includes(userOf(name));
   const widestScopes = (statement: PolicyStatement) =>
     scopesIn({ ...statement, Effect: "Allow" }, bucket, isOnObjects);
-  const concerning = statementsOf(policy).filter((statement) => {
-    if (statement["Effect"] !== "Deny" || !hasAction(statement, `s3:${action}`)) return false;
+  const { statements, problem } = readPolicy(policy);
+  const concerning = statements.filter((statement) => {
+    if (statement.Effect !== "Deny" || !hasAction(statement, `s3:${action}`)) return false;
     const names = principalsOf(statement);
     if (names.length > 0 && names.every(isOtherUser)) return false;
-    return statement["NotResource"] !== undefined || widestScopes(statement).length > 0;
+    return statement.NotResource !== undefined || widestScopes(statement).length > 0;
   });
   // A pattern that ends with `*` and matches the prefix matches every name below it.
   const coversAll = ({ objects, isConditional }: Scope) =>
-    !isConditional && objects.endsWith("*") && matches(objects, prefix);
+    !isConditional && objects.endsWith("*") && matchesPattern(objects, prefix);
   const total = concerning.filter(
-    (statement) => statement["NotResource"] === undefined && widestScopes(statement).some(coversAll),
+    (statement) => statement.NotResource === undefined && widestScopes(statement).some(coversAll),
   );
   const certain = total.filter(
     (statement) =>
-      (statement["NotPrincipal"] ?? statement["NotAction"]) === undefined &&
+      (statement.NotPrincipal ?? statement.NotAction) === undefined &&
       principalsOf(statement).some(isAccount) &&
       scopesIn(statement, bucket, isOnObjects).some(coversAll),
   );
   const possible = total.filter((statement) => !certain.includes(statement));
-  return { certain, possible, isPartial: total.length < concerning.length };
-}
-
-export function principalsOf({ Principal }: PolicyStatement): string[] {
-  return isRecord(Principal) ? Object.values(Principal).flatMap(textsIn) : textsIn(Principal);
+  return { certain, possible, isPartial: problem !== undefined || total.length < concerning.length };
 }
 
 type Scope = Omit<BucketPermission, "rights">;
 
 function hasAction({ Action, NotAction }: PolicyStatement, action: string): boolean {
   const isListed = (patterns: unknown) =>
-    textsIn(patterns).some((pattern) => matches(pattern.toLowerCase(), action.toLowerCase()));
+    textsIn(patterns).some((pattern) => matchesPattern(pattern, action, { ignoreCase: true }));
   return NotAction === undefined ? isListed(Action) : !isListed(NotAction);
 }
 
@@ -140,7 +132,9 @@ function scopesIn(
       const isConditional = hasCondition || withoutVariables(name) !== name;
       if (isOnObjects) return objectPatterns(path, bucket).map((objects) => ({ objects, isConditional }));
       const applies = path === name || (path === `${name}/*` && includesBucket);
-      return applies && matches(withoutVariables(name), bucket) ? [{ objects: "*", isConditional }] : [];
+      return applies && matchesPattern(withoutVariables(name), bucket)
+        ? [{ objects: "*", isConditional }]
+        : [];
     });
   if (NotResource === undefined) return covered(Resource);
   const exceptions = covered(NotResource);
@@ -153,7 +147,7 @@ function objectPatterns(path: string, bucket: string): string[] {
   const [start = ""] = /^[^/]*\/?/.exec(path) ?? [];
   const patterns = [...start.matchAll(/[*?/]/g)].flatMap(({ 0: symbol, index }) => {
     const [end, rest] = symbol === "*" ? [index + 1, index] : [index, index + 1];
-    return matches(withoutVariables(path.slice(0, end)), bucket) ? [path.slice(rest)] : [];
+    return matchesPattern(withoutVariables(path.slice(0, end)), bucket) ? [path.slice(rest)] : [];
   });
   return patterns.includes("*") ? ["*"] : patterns;
 }
@@ -161,24 +155,4 @@ function objectPatterns(path: string, bucket: string): string[] {
 /** A policy variable has a value only during a request. */
 function withoutVariables(name: string): string {
   return name.replace(/\$\{[^}]*\}/g, "*");
-}
-
-/** Matches `*` and `?`. A regular expression could take exponential time on a foreign policy. */
-function matches(pattern: string, text: string): boolean {
-  let ends = [0];
-  for (const symbol of pattern) {
-    const [first] = ends;
-    if (first === undefined) return false;
-    ends =
-      symbol === "*"
-        ? Array.from({ length: text.length - first + 1 }, (_, skipped) => first + skipped)
-        : ends
-            .filter((at) => at < text.length && (symbol === "?" || text[at] === symbol))
-            .map((at) => at + 1);
-  }
-  return ends.includes(text.length);
-}
-
-export function textsIn(value: unknown): string[] {
-  return [value].flat().filter((item) => typeof item === "string");
 }

@@ -1,7 +1,7 @@
-import { isRecord, mapValues, tryParseJson } from "../../util/values";
+import { isRecord, mapValues } from "../../util/values";
+import { type PolicyStatement, readPolicy } from "./policy-document";
+import { isPublic } from "./public-statement";
 import { unordered } from "./unordered";
-
-type Statement = Readonly<Record<string, unknown>>;
 
 /** Replaces the placeholder `${bucket}` in the JSON text of a policy. */
 export function policyFor(bucketId: string, policy: string): string {
@@ -10,7 +10,8 @@ export function policyFor(bucketId: string, policy: string): string {
 
 /** A bucket policy without the differences that stores introduce when they rewrite one. */
 export function normalizedPolicy(policy: string): unknown {
-  return isRecord(tryParseJson(policy)) ? JSON.parse(policy, normalize) : policy;
+  const { document } = readPolicy(policy);
+  return document === undefined ? policy : normalized(document);
 }
 
 /** True if two policies differ at most in values, and not in their statements' effects and elements. */
@@ -20,35 +21,22 @@ export function samePolicyOutline(one: string, other: string): boolean {
     if (!isRecord(value)) return key === "Effect" ? value : "";
     return mapValues(value, outline);
   };
-  return unordered(outline(statementsOf(one))) === unordered(outline(statementsOf(other)));
+  return unordered(outline(normalizedStatements(one))) === unordered(outline(normalizedStatements(other)));
 }
 
-/** The normalized statements of a policy. Invalid JSON has none. */
-export function statementsOf(policy: string): Statement[] {
-  const document = normalizedPolicy(policy);
-  return isRecord(document) ? [document["Statement"]].flat().filter(isRecord) : [];
-}
-
-/** True if a normalized statement has the principal `*`. */
-export function isForEveryone({ Principal }: Statement): boolean {
-  return isRecord(Principal) && [Principal["AWS"]].flat().includes("*");
-}
-
-/** True if a policy has an Allow statement for the principal `*`. */
+/** True if a policy has a statement that allows something to anonymous callers. */
 export function allowsEveryone(policy: string): boolean {
-  return statementsOf(policy).some(
-    (statement) => statement["Effect"] === "Allow" && isForEveryone(statement),
-  );
+  return readPolicy(policy).statements.some(isPublic);
 }
 
-/** True unless the new policy repeats every Deny statement of the old one. */
+/** True unless the new policy certainly repeats every Deny statement of the old one. */
 export function losesDeny(before: string, after: string): boolean {
-  return hasOwnStatement("Deny", before, after);
+  return mayHaveOwnStatement("Deny", before, after);
 }
 
-/** True unless the old policy already had every Allow statement of the new one. */
+/** True unless the old policy certainly had every Allow statement of the new one. */
 export function gainsAllow(before: string, after: string): boolean {
-  return hasOwnStatement("Allow", after, before);
+  return mayHaveOwnStatement("Allow", after, before);
 }
 
 /** True if the new policy is the old one without some of its Allow statements. */
@@ -57,20 +45,32 @@ export function onlyLosesAllow(before: string, after: string): boolean {
   return hasSameDenies && gainsAllow(after, before) && !gainsAllow(before, after);
 }
 
-function hasOwnStatement(effect: string, policy: string, other: string): boolean {
-  const shared = new Set(statementsOf(other).map(unordered));
-  return statementsOf(policy).some(
-    (statement) => statement["Effect"] === effect && !shared.has(unordered(statement)),
+/** If either policy cannot be read unambiguously, any difference in their texts counts. */
+function mayHaveOwnStatement(effect: "Allow" | "Deny", policy: string, other: string): boolean {
+  if (policy === other) return false;
+  if ([policy, other].some((text) => readPolicy(text).problem !== undefined)) return true;
+  const shared = new Set(normalizedStatements(other).map(unordered));
+  return normalizedStatements(policy).some(
+    (statement) => statement.Effect === effect && !shared.has(unordered(statement)),
   );
 }
 
 /** The statements of a policy for a message. A condition can hold a token, as with `aws:Referer`. */
 export function withoutConditionValues(policy: string): unknown {
   const hide = (value: unknown): unknown => (isRecord(value) ? mapValues(value, hide) : "[secret]");
-  return statementsOf(policy).map(({ Condition, ...rest }) => ({
-    ...rest,
-    ...(Condition !== undefined && { Condition: hide(Condition) }),
-  }));
+  // An unknown key may be a misspelled condition.
+  const isShown = (key: string) => /^(Effect|(Not)?(Principal|Action|Resource))$/.test(key);
+  return normalizedStatements(policy).map((statement) =>
+    mapValues(statement, (value, key) => (isShown(key) ? value : hide(value))),
+  );
+}
+
+function normalizedStatements(policy: string): PolicyStatement[] {
+  return readPolicy(policy).statements.map(normalized).filter(isRecord);
+}
+
+function normalized(value: object): unknown {
+  return JSON.parse(JSON.stringify(value), normalize);
 }
 
 function normalize(key: string, value: unknown): unknown {

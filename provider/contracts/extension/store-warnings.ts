@@ -1,6 +1,6 @@
 // Declarations that a store accepts but does not fully enforce. The driver and the preview report the same lines.
 import type { KeyRights } from "./key-rights";
-import { isForEveryone, statementsOf } from "./policy";
+import { principalsOf, readPolicy } from "./policy-document";
 
 /** The stores that the driver recognizes. Messages name them, and some have such limits. */
 export const storeProducts = ["MinIO", "Silo", "RustFS", "Amazon S3", "Ceph", "Garage"] as const;
@@ -41,10 +41,10 @@ export function rightsWarnings(
 
 export function policyWarnings(product: StoreProduct | undefined, policy: string): string[] {
   if (!isMinio(product)) return [];
-  const statements = statementsOf(policy);
+  const { statements } = readPolicy(policy);
   const ignored = [
     statements.some(({ Effect }) => Effect === "Deny") && "Its Deny statements do not restrict any key.",
-    statements.some((statement) => statement["Effect"] !== "Deny" && !isForEveryone(statement)) &&
+    statements.some((statement) => statement.Effect !== "Deny" && !principalsOf(statement).includes("*")) &&
       "Its statements for named principals allow nothing.",
   ].filter(Boolean);
   if (ignored.length === 0) return [];

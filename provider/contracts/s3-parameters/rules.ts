@@ -1,3 +1,4 @@
+import { depthProblem } from "../../util/json-text";
 import { quote } from "../../util/quote";
 import { isRecord, tryParseJson } from "../../util/values";
 import { forEveryRight, rightDefinitions } from "../extension/key-rights";
@@ -15,7 +16,7 @@ const orEmpty =
 const policy = orEmpty((value) =>
   !isRecord(tryParseJson(value))
     ? "is not a JSON object: use a policy document, or leave it empty"
-    : undefined,
+    : depthProblem(value),
 );
 
 const lifecycle = orEmpty((value) => readLifecycle(value).problem);

@@ -1,3 +1,4 @@
+import { depthProblem, isTooDeep } from "../../util/json-text";
 import { billionthsOf } from "../../util/quantity";
 import { canonical, isRecord, isUnknown, mapValues, tryParseJson } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
@@ -21,11 +22,11 @@ const quantity: KnownKey = {
 
 const document = (problem: (text: string) => string | undefined, example: string): KnownKey => ({
   problem: (text) => {
-    const found = problem(text);
+    const found = depthProblem(text) ?? problem(text);
     return found === undefined ? undefined : `${found}. Example: ${example}`;
   },
   normalize: (text) => {
-    const parsed = parseDocument(text);
+    const parsed = isTooDeep(text) ? undefined : parseDocument(text);
     return parsed === undefined ? undefined : normalizeDocument(parsed);
   },
 });

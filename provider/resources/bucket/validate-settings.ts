@@ -1,8 +1,9 @@
+import { readPolicy } from "../../contracts/extension/policy-document";
 import { bytesOf } from "../../contracts/extension/convert";
 import { isReservedTag } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import type { CheckFailures } from "../../pulumi/check-failures";
-import { isRecord, isUnknown, tryParseJson } from "../../util/values";
+import { isUnknown } from "../../util/values";
 
 const maxInt32 = 2 ** 31 - 1;
 
@@ -210,6 +211,5 @@ function knownItems<T>(path: string, list: readonly T[] | undefined): (readonly 
 }
 
 function isPolicy(text: string): boolean {
-  const document = tryParseJson(text);
-  return isRecord(document) && "Statement" in document;
+  return "Statement" in (readPolicy(text).document ?? {});
 }

@@ -38,7 +38,7 @@ export function withdrawnAccess(
   // public access ends even if the store rejects the new policy.
   if (partlyApplied === undefined && before.publicRead && !allowsEveryone(wanted.policy)) {
     const closed = toWire({ ...settings, publicRead: false }, bucketId);
-    if (!sameSetting("policy", closed, wanted)) writes.set("policy", closed);
+    writes.set("policy", sameSetting("policy", closed, wanted) ? wanted : closed);
   }
   return writes;
 }

@@ -1,5 +1,8 @@
 import assert from "node:assert/strict";
+import { InputError } from "../../../cli/input";
 import { withoutAllowed } from "../../../cli/review/allowed";
+import { additionalConfigProblem } from "../../../provider/models/objectbucket/additional-config";
+import { SETTING_RULES } from "../../../provider/contracts/s3-parameters/rules";
 import { findingsOf, languages, step, unknownText } from "./steps";
 
 const bucketClass = "kubernetes:objectstorage.k8s.io/v1alpha1:BucketClass";
@@ -69,6 +72,24 @@ describe("the review of a class", () => {
         assert.deepEqual(categories(edit(type, risky, risky)), []);
         assert.deepEqual(categories(step("create", type, "c", undefined, { ...gold, ...risky })), []);
       }
+    });
+  }
+
+  for (const [key, list] of [
+    ["bucketPolicy", "Statement"],
+    ["bucketLifecycle", "Rules"],
+  ] as const) {
+    it(`rejects a ${key} that is nested beyond the limit, as the preview does, and accepts its removal`, () => {
+      const deep = `{"${list}":[{"a":${"[".repeat(20_000)}${"]".repeat(20_000)}}]}`;
+      assert.throws(
+        () => findingsOf(edit(bucketClass, {}, of({ [key]: deep }))),
+        (error) =>
+          error instanceof InputError && error.message.includes(`${key} of c exceeds the nesting limit`),
+      );
+      assert.ok(!categories(edit(bucketClass, of({ [key]: deep }), {})).includes("data-loss"));
+      assert.match(SETTING_RULES[key](deep) ?? "", /nesting limit|unknown/);
+      const problem = additionalConfigProblem({ [key]: deep }, { allowed: [key], parameters: {} });
+      assert.match(problem ?? "", /nesting limit/);
     });
   }
 

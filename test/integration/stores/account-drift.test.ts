@@ -6,7 +6,7 @@ import { ownerOf } from "../../../provider/contracts/metadata";
 import { STORE_NAMES } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { adminClient, s3Client } from "../../../tools/local/stores/clients";
+import { adminClient, iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { AccessStack } from "../../support/access-stack";
 import { assertCode } from "../../support/errors";
 import type { Properties } from "../../support/lifecycle";
@@ -104,6 +104,25 @@ for (const name of STORE_NAMES) {
       await assertDenied({ ...before, secretAccessKey: "another-secret" });
       await assertHealthy(stack);
     });
+
+    // Only Ceph stores a policy that is not valid JSON.
+    if (name.startsWith("ceph")) {
+      it("reports a policy that it cannot read, and never rewrites it", async () => {
+        const stack = await deploy("commented");
+        const key = accountOf(stack);
+        const policy = { UserName: key.accountId, PolicyName: "cosi-access" };
+        await swapRights(store, key, "other");
+        await stack.refresh();
+        assertCode(stack.warnings.join(), "AccountChanged", "has widened");
+        const { PolicyDocument: widened } = await iamClient(store).getUserPolicy(policy);
+        const PolicyDocument = `/* Approved. */ ${String(widened)}`;
+        await iamClient(store).putUserPolicy({ ...policy, PolicyDocument });
+        await stack.up();
+        await stack.refresh();
+        assert.match(stack.warnings.join(), /a policy of the account is not valid JSON/);
+        assert.equal((await iamClient(store).getUserPolicy(policy)).PolicyDocument, PolicyDocument);
+      });
+    }
 
     it("removes added rights, and returns lost ones only with a rotation", async function () {
       // It does not return a policy as it was written.

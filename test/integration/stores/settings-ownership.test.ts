@@ -232,12 +232,22 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       beginRun();
     });
 
-    for (const [effect, settings] of [
+    const publicPolicy = (effect: string) => ({
+      policy: `{"Version":"2012-10-17","Statement":[{${effect},"Principal":"*","Action":"s3:GetObject","Resource":"arn:aws:s3:::\${bucket}/*"}]}`,
+    });
+    const [lowerCaseKey, duplicateKey] = [
+      publicPolicy('"effect":"Allow"'),
+      publicPolicy('"Effect":"Deny","Effect":"Allow"'),
+    ];
+
+    for (const [effect, settings, how = ""] of [
       ["expire", expiry(1)],
       ["publish", { publicRead: true }],
+      ["publish", lowerCaseKey, " with a lower-case key"],
+      ["publish", duplicateKey, " with a duplicate key"],
       ["lock", { objectLock: { mode: "GOVERNANCE", days: 1 } }],
     ] as const) {
-      it(`need protectData: false to ${effect} objects, and the error names the owner [DATA-011]`, async () => {
+      it(`need protectData: false to ${effect} objects${how}, and the error names the owner [DATA-011]`, async () => {
         const failed = await failedResource(bucket.create(adopter(settings)));
         assertCode(
           failed,
@@ -271,6 +281,18 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
     it("need no confirmation in the stack that owns the bucket", async () => {
       await apply(undefined, adopter(expiry(7), { driver: otherDriver() }));
       assert.equal((await stored())[0], 7);
+    });
+
+    it("can have an unusual policy in the stack that owns the bucket, without drift", async () => {
+      for (const [index, settings] of [lowerCaseKey, duplicateKey].entries()) {
+        Bucket = `unusual-${index}`;
+        const [state, warnings] = await apply(undefined, owner(settings));
+        assert.equal(warnings, "");
+        assert.match(String((await stored())[1]), /"Effect":"Allow"/);
+        beginRun();
+        const { outputs } = await bucket.read(state);
+        assert.equal(await hasChanges(outputs, owner(settings)), false);
+      }
     });
   });
 

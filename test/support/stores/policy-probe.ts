@@ -1,7 +1,8 @@
 // Generates bucket policies without conditions, and finds out with real requests what a store makes of them.
 import { createHash } from "node:crypto";
 import * as fc from "fast-check";
-import type { BucketRight, PolicyStatement } from "../../../provider/contracts/extension/policy-rights";
+import type { PolicyStatement } from "../../../provider/contracts/extension/policy-document";
+import type { BucketRight } from "../../../provider/contracts/extension/policy-rights";
 import { directFetch } from "../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type AccessKey } from "../../../tools/local/stores/administrator";

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from "node:util";
 import type { S3Client } from "@aws-sdk/client-s3";
-import { tryParseRecord } from "../../../../provider/util/values";
+import { type PolicyStatement, readPolicy } from "../../../../provider/contracts/extension/policy-document";
 import { quote } from "../../../common/text";
 import type { BucketOwners, BucketStore } from "../../core/backend";
 import { type Accessor, getPolicy, putPolicy } from "../../core/settings/accessors";
@@ -8,7 +8,7 @@ import { invalidSetting, setting } from "../../core/settings/setting-refusal";
 import { unlessGone } from "../../core/store-error";
 import { TAG, userIn } from "../../core/tags";
 import { bucketArn } from "../access-policy";
-import { member, stringMember } from "../admin-api";
+import { stringMember } from "../admin-api";
 import { decodeRecord } from "../record-text";
 import type { CephApi } from "./api";
 
@@ -33,7 +33,7 @@ export class CephOwners implements BucketOwners {
   readonly policy: Accessor<string> = {
     read: async ({ s3, Bucket }) => {
       const policy = await getPolicy(s3, Bucket);
-      const marked = statementsIn(policy).filter(hasOwnId);
+      const marked = readPolicy(policy).statements.filter(hasOwnId);
       // A statement that only has the driver's ID must stay visible as drift.
       const isOwn = marked.length > 0 && isDeepStrictEqual(marked, [await this.#currentStatement(Bucket)]);
       return isOwn ? withStatement(policy, undefined) : policy;
@@ -117,18 +117,16 @@ async function setStatement(s3: S3Client, bucket: string, statement: object | un
 
 /** Replaces or removes the driver's statement. An empty text is no policy. */
 function withStatement(policy: string, statement: object | undefined): string {
-  const document = tryParseRecord(policy) ?? { Version: "2012-10-17" };
-  const given = statementsIn(policy);
+  const { document = { Version: "2012-10-17" }, statements: given, problem } = readPolicy(policy);
   const others = given.filter((one) => !hasOwnId(one));
   if (statement === undefined && others.length === given.length) return policy;
+  // Ceph also accepts comments in a policy. Writing the statements that were read would drop all others.
+  if (problem === "malformed")
+    throw invalidSetting(KEY, "the bucket's policy is not valid JSON; correct it, and remove any comments");
   const Statement = statement === undefined ? others : [...others, statement];
   return Statement.length === 0 ? "" : JSON.stringify({ ...document, Statement });
 }
 
-function statementsIn(policy: string): unknown[] {
-  return [member(tryParseRecord(policy), "Statement") ?? []].flat();
-}
-
-function hasOwnId(statement: unknown): boolean {
-  return member(statement, "Sid") === SID;
+function hasOwnId({ Sid }: PolicyStatement): boolean {
+  return Sid === SID;
 }

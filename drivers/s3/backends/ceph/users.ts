@@ -9,7 +9,7 @@ import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
 import { list, member, stringMember } from "../admin-api";
 import { inlinePolicy } from "../iam/extras";
-import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
+import { comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { decodeRecord, encodeRecord } from "../record-text";
 import type { CephApi } from "./api";
 import { keyIdsIn, userExtras } from "./extras";
@@ -77,9 +77,10 @@ export class CephUsers implements UserStore {
     if (uid === undefined) return undefined;
     const info = await this.api.call("GET", "user", { uid });
     const policies = await this.policiesOf(uid);
-    const actual = statementsIn(policies.get(POLICY_NAME));
+    const actual = policies.get(POLICY_NAME);
     const written = cephPolicy(permissions, []);
-    const rights = comparePolicy(actual, written, [otherBucketsDenied(permissions)]);
+    const rights =
+      unreadable(actual) ?? comparePolicy(statementsIn(actual), written, [otherBucketsDenied(permissions)]);
     const others = [...policies.keys()].filter((name) => name !== POLICY_NAME);
     const find = () => [...userExtras(info, uid, id), ...others.map((name) => inlinePolicy(uid, name))];
     const searches = [{ subject: "keys and capabilities", permission: "users=read", find }];

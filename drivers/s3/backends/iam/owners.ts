@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import type { KeyedLock } from "../../../../provider/util/locks";
-import { tryParseRecord } from "../../../../provider/util/values";
 import { bucketArn } from "../access-policy";
+import { statementsIn } from "../policy-comparison";
 import type { IamUsers } from "./users";
 import type { BucketOwners } from "../../core/backend";
 import { TAG } from "../../core/tags";
@@ -77,7 +77,7 @@ export class IamOwners implements BucketOwners {
         `IAM user "${user}" has permissions that are not IAM policies, and a policy would replace them; convert them to inline policies or use another user`,
       );
     }
-    return isDeepStrictEqual(tryParseRecord(document), tryParseRecord(this.#policy(bucket)));
+    return isDeepStrictEqual(statementsIn(document), statementsIn(this.#policy(bucket)));
   }
 
   #policy(bucket: string): string {

@@ -1,5 +1,5 @@
 import * as sdk from "@aws-sdk/client-iam";
-import { statementsOf, textsIn } from "../../../../provider/contracts/extension/policy-rights";
+import { readPolicy, textsIn } from "../../../../provider/contracts/extension/policy-document";
 import type { Listing } from "../../core/listing";
 import type { Holder, HolderSearch, ReachSources } from "../../core/reach";
 import type { Store } from "../../core/store";
@@ -89,7 +89,9 @@ export function iamReach(
 async function asEnforced(document: string | undefined, isOld: () => Promise<boolean>): Promise<string> {
   const writing = ["s3:PutObject", "s3:DeleteObject"];
   if (document?.includes('"s3:Put*"') === true && (await isOld())) writing.push("s3:PutBucketPolicy");
-  const Statement = statementsOf(document).map((statement) => {
+  const { statements, problem } = readPolicy(document);
+  if (problem === "malformed") return document ?? "";
+  const Statement = statements.map((statement) => {
     const { Effect, Action, Resource } = statement;
     if (Effect !== "Allow" || Action === undefined || Resource === undefined) return statement;
     return {

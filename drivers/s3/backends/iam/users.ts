@@ -32,7 +32,7 @@ import {
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
 import { policyDocument, recordStatement } from "../access-policy";
-import { comparePolicy, narrowedPolicy, statementsIn } from "../policy-comparison";
+import { comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { decodeRecord } from "../record-text";
 import {
   attachedPolicies,
@@ -156,11 +156,12 @@ export class IamUsers implements UserStore {
         rights: { reason: "this store does not return a policy as it was written", isPermanent: true },
         searches,
       };
-    const actual = statementsIn(await this.policyOf(user, POLICY_NAME));
+    const actual = await this.policyOf(user, POLICY_NAME);
     return {
       key,
       listsKey,
-      rights: comparePolicy(actual, ...userPolicy(this.config, permissions)),
+      rights:
+        unreadable(actual) ?? comparePolicy(statementsIn(actual), ...userPolicy(this.config, permissions)),
       searches,
     };
   }

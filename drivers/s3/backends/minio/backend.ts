@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { isRecord, withoutNulls } from "../../../../provider/util/values";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
@@ -11,13 +12,7 @@ import { plainUserName } from "../../core/user-names";
 import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
 import { member } from "../admin-api";
 import type { BackendContext } from "../context";
-import {
-  type StoredStatement,
-  allowsMore,
-  comparePolicy,
-  narrowedPolicy,
-  statementsIn,
-} from "../policy-comparison";
+import { allowsMore, comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
@@ -184,11 +179,15 @@ class MinioUsers implements UserStore {
     if (info === undefined) return undefined;
     const key = member(info, "status") === "disabled" ? "disabled" : undefined;
     const [policies, written] = [await this.#attachedTo(info), minioPolicy(permissions, [])];
-    const { extra, lost } = comparePolicy([...policies.values()].flat(), written);
-    const wider = [...policies]
-      .filter(([name, statements]) => name !== this.#policyName(user) && allowsMore(statements, written))
-      .map(([name]) => `the policy ${quote(name)}`);
     const searches = this.#extras.searches(plainUserName(user), info);
+    const unchecked = unreadable(...policies.values());
+    if (unchecked !== undefined) return { key, rights: unchecked, searches };
+    const { extra, lost } = comparePolicy([...policies.values()].flatMap(statementsIn), written);
+    const wider = [...policies]
+      .filter(
+        ([name, policy]) => name !== this.#policyName(user) && allowsMore(statementsIn(policy), written),
+      )
+      .map(([name]) => `the policy ${quote(name)}`);
     return { key, rights: { extra: [...wider, ...extra], lost }, searches };
   }
 
@@ -197,7 +196,7 @@ class MinioUsers implements UserStore {
     const name = this.#policyName(user);
     const record = (await this.#recordIn(name)) ?? FOREIGN;
     const attached = await this.#attachedTo(await this.#infoOf(user));
-    const actual = [{ ...recordStatement(record) }, ...[...attached.values()].flat()];
+    const actual = [{ ...recordStatement(record) }, ...[...attached.values()].flatMap(statementsIn)];
     const policy = narrowedPolicy(actual, minioPolicy(permissions, [], [CHANGE_OWN_SECRET]));
     await this.api.call("PUT", "add-canned-policy", { name }, policy);
     await this.#assignPolicy(plainUserName(user), name);
@@ -221,13 +220,14 @@ class MinioUsers implements UserStore {
     return unlessGone(this.api.call("GET", "user-info", { accessKey: plainUserName(user) }));
   }
 
-  /** The statements of each policy that a user has, by name. */
-  async #attachedTo(info: unknown): Promise<Map<string, StoredStatement[]>> {
+  /** The document of each policy that a user has, by name. */
+  async #attachedTo(info: unknown): Promise<Map<string, unknown>> {
     const policies = policyNamesIn(info).map(async (name) => {
       const reply = await unlessGone(this.api.call("GET", "info-canned-policy", { name, v: "2" }));
       // Older releases return the policy itself.
       const policy = member(reply, "Policy") ?? member(reply, "policy") ?? reply;
-      return [name, statementsIn(typeof policy === "string" ? policy : JSON.stringify(policy))] as const;
+      // MinIO can return `null` for the statements of an empty policy.
+      return [name, isRecord(policy) ? withoutNulls(policy) : policy] as const;
     });
     return new Map(await Promise.all(policies));
   }

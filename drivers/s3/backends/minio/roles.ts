@@ -1,5 +1,5 @@
 import type { OidcSettings } from "../../../../provider/contracts/extension/roles";
-import { tryParseRecord } from "../../../../provider/util/values";
+import { readPolicy } from "../../../../provider/contracts/extension/policy-document";
 import { DriverError } from "../../../common/driver-error";
 import type { Permission, Role, RoleStore } from "../../core/backend";
 import { unlessGone } from "../../core/store-error";
@@ -74,7 +74,7 @@ export class MinioRoles implements RoleStore {
     const trust = trustIn(record);
     const { roleArn, rolePolicies } = await this.#providerFor(trust);
     warnOfUnenforcedLimits("MinIO", permissions);
-    const allowed = statementsOf(tryParseRecord(minioPolicy(permissions, [])));
+    const allowed = statementsOf(role, minioPolicy(permissions, []));
     const statements = (target: string) => [recordStatement(record), ...restrictTo(trust, allowed, target)];
     await this.#exclusively(async () => {
       const policies = await this.#policies();
@@ -124,7 +124,7 @@ export class MinioRoles implements RoleStore {
 
   async #policies(): Promise<Policies> {
     const listed = await this.api.call("GET", "list-canned-policies");
-    return new Map(members(listed).map(([name, policy]) => [name, statementsOf(policy)]));
+    return new Map(members(listed).map(([name, policy]) => [name, statementsOf(name, policy)]));
   }
 
   async #put(name: string, body: string): Promise<void> {
@@ -174,8 +174,15 @@ async function* providerNames(listAll: () => Promise<unknown>): AsyncIterable<st
   yield* names.filter((name) => name !== "_");
 }
 
-function statementsOf(policy: unknown): readonly RoleStatement[] {
-  return list(member(policy, "Statement") ?? []) as readonly RoleStatement[];
+/** Role policies are rewritten from these statements, so none may be missing. MinIO returns every element as a list. */
+function statementsOf(name: string, policy: unknown): readonly RoleStatement[] {
+  const { statements, problem } = readPolicy(policy);
+  if (problem === "malformed")
+    throw new DriverError(
+      "failed-precondition",
+      `MinIO's policy "${name}" cannot be read; correct or remove it`,
+    );
+  return statements as readonly RoleStatement[];
 }
 
 /** Another statement in a role policy would apply to every ServiceAccount, and the policy may have other users. */

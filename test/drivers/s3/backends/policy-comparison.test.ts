@@ -5,9 +5,10 @@ import {
   comparePolicy,
   narrowedPolicy,
   statementsIn,
-  type StoredStatement,
+  unreadable,
 } from "../../../../drivers/s3/backends/policy-comparison";
 import { permissionOf } from "../../../../drivers/s3/core/parameters";
+import type { PolicyStatement } from "../../../../provider/contracts/extension/policy-document";
 
 const policyOf = (parameters: Record<string, string>, omit: string[] = []) =>
   minioPolicy(
@@ -27,7 +28,7 @@ const denial = { Effect: "Deny", Action: "s3:PutObject", Resource: "arn:aws:s3::
 const fromOffice = { Condition: { IpAddress: { "aws:SourceIp": "192.0.2.0/24" } } };
 const denials = own.filter(({ Effect }) => Effect === "Deny");
 
-const table: [title: string, actual: StoredStatement[], isWider: boolean, isNarrower: boolean][] = [
+const table: [title: string, actual: readonly PolicyStatement[], isWider: boolean, isNarrower: boolean][] = [
   ["the written policy", own, false, false],
   ["the same in another order", own.toReversed(), false, false],
   [
@@ -74,6 +75,22 @@ describe("the comparison of an account's policy", () => {
       });
     });
   }
+
+  it("reads keys in any case", () => {
+    const lowerCase = written.replaceAll(/"(Statement|Effect|Action|Resource)":/g, (key) =>
+      key.toLowerCase(),
+    );
+    assert.deepEqual(comparePolicy(statementsIn(lowerCase), written), { extra: [], lost: [] });
+  });
+
+  it("has no result for a policy that cannot be read, and no statements to rewrite", () => {
+    assert.equal(unreadable(written, undefined), undefined);
+    const duplicate = written.replace('"Effect"', '"Effect":"Deny","Effect"');
+    for (const policy of ["{", duplicate, written.replace('"Allow"', '"allow"')]) {
+      assert.equal(unreadable(written, policy)?.isPermanent, false);
+      assert.throws(() => statementsIn(policy), { kind: "failed-precondition" });
+    }
+  });
 
   it("names the actions and their resource", () => {
     const actual = [...own, denial, allow(["s3:PutObject", "s3:GetObject"], "arn:aws:s3:::other/*")];
