@@ -1,6 +1,8 @@
 /*
  * Lets `require` load TypeScript without a type check. The tests start hundreds of processes that load the same files,
- * so the output is cached by content, and the compiler is loaded only for a file that is not in the cache.
+ * so the output is cached by content, and esbuild is started only for a file that is not in the cache.
+ *
+ * The exports of such a module are read-only. To replace a function in a test, pass it in or mock a method.
  */
 const { hash } = require("node:crypto");
 const fs = require("node:fs");
@@ -12,9 +14,7 @@ const cache = path.join(root, ".setup", "transpiled");
 const tsconfig = path.join(root, "tsconfig.json");
 const settings = hash(
   "sha256",
-  [__filename, tsconfig, require.resolve("typescript/package.json")]
-    .map((file) => fs.readFileSync(file))
-    .join(),
+  [__filename, tsconfig, require.resolve("esbuild/package.json")].map((file) => fs.readFileSync(file)).join(),
 );
 
 /** The cache entry of each loaded file. */
@@ -32,24 +32,19 @@ function writeAtomically(file, text) {
 
 /** @param {string} fileName @param {string} source @param {string} entry */
 function transpile(fileName, source, entry) {
-  const ts = require("typescript");
-  const { config } = ts.readConfigFile(tsconfig, (file) => fs.readFileSync(file, "utf8"));
-  const { options } = ts.convertCompilerOptionsFromJson(config.compilerOptions, root);
-  const {
-    outputText,
-    sourceMapText = "",
-    diagnostics = [],
-  } = ts.transpileModule(source, {
-    fileName,
-    compilerOptions: { ...options, sourceMap: true },
-    reportDiagnostics: true,
+  const { code, map } = require("esbuild").transformSync(source, {
+    sourcefile: fileName,
+    loader: "ts",
+    format: "cjs",
+    target: "node22",
+    tsconfigRaw: fs.readFileSync(tsconfig, "utf8"),
+    sourcemap: "external",
+    sourcesContent: false,
   });
-  if (diagnostics.length > 0)
-    throw new SyntaxError(ts.formatDiagnostics(diagnostics, ts.createCompilerHost(options)));
   fs.mkdirSync(cache, { recursive: true });
   // The code comes last, because its presence marks a complete entry.
-  writeAtomically(`${entry}.map`, sourceMapText);
-  writeAtomically(`${entry}.js`, outputText);
+  writeAtomically(`${entry}.map`, map);
+  writeAtomically(`${entry}.js`, code);
 }
 
 /** @param {NodeJS.Module} module @param {string} file */

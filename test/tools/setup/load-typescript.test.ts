@@ -22,7 +22,7 @@ describe("the TypeScript loader", () => {
   afterEach(() => folder.remove());
 
   it("loads the compiler only for new content", async () => {
-    const hasCompiler = 'Object.keys(require.cache).some((file: string) => file.endsWith("/typescript.js"))';
+    const hasCompiler = 'Object.keys(require.cache).some((file: string) => file.includes("/esbuild/"))';
     write(`console.log("one", ${hasCompiler});`);
     assert.deepEqual([await run(), await run()], ["one true", "one false"]);
     write(`console.log("two", ${hasCompiler});`);
@@ -48,7 +48,7 @@ describe("the TypeScript loader", () => {
 
   it("reports a syntax error with its position, and does not cache it", async () => {
     write("", "const = 1;");
-    await assert.rejects(run(), /main\.ts\(2,7\): error TS/);
-    await assert.rejects(run(), /main\.ts\(2,7\): error TS/);
+    await assert.rejects(run(), /main\.ts:2:6: ERROR: Expected identifier/);
+    await assert.rejects(run(), /main\.ts:2:6: ERROR: Expected identifier/);
   });
 });
