@@ -85,6 +85,51 @@ describe("a bucket policy that a store returns", () => {
     assert.ok(isSame(duplicateKey, of(deny)));
   });
 
+  const root = "arn:aws:iam::123456789012:root";
+  const from = (address: string) => ({ Condition: { IpAddress: { "aws:SourceIp": address } } });
+  const named = (AWS: string) => ({ Principal: { AWS } });
+  const rewrites: [isSame: boolean, string, declared: object, stored: object][] = [
+    [true, "an account as its root user", named("123456789012"), named(root)],
+    [true, "the bucket in its own partition", {}, { Resource: "arn:aws-cn:s3:::photos/*" }],
+    [true, "an IPv4 address as a network", from("192.0.2.1"), from("192.0.2.1/32")],
+    [true, "an IPv6 address as a network", from("2001:db8::1"), from("2001:db8::1/128")],
+    [true, "null or nothing for an absent element", { NotAction: null }, { Condition: {} }],
+    [
+      true,
+      "everyone as a kind of principal in NotPrincipal",
+      { NotPrincipal: "*" },
+      { NotPrincipal: { AWS: "*" } },
+    ],
+    [false, "everyone for a user", { Principal: user }, {}],
+    [false, "another account", named(root), named(root.replace("1", "9"))],
+    [false, "another address", from("192.0.2.1/32"), from("192.0.2.2/32")],
+    [false, "a larger network", from("192.0.2.1"), from("192.0.2.1/24")],
+  ];
+  for (const [expected, title, declared, stored] of rewrites) {
+    it(`is ${expected ? "no " : ""}drift if it has ${title}`, () => {
+      assert.equal(isSame(of({ ...allow, ...declared }), of({ ...allow, ...stored })), expected);
+    });
+  }
+
+  it("is drift if a part of an object's key has changed like an account, a partition or an address", () => {
+    const under = (key: string) => of({ ...allow, Resource: `arn:aws:s3:::photos/${key}` });
+    const keys = [
+      [root, "123456789012"],
+      ["arn:aws-cn:s3:::", "arn:aws:s3:::"],
+      ["1/32", "1"],
+      ["a/128", "a"],
+    ] as const;
+    for (const [one, other] of keys) assert.ok(!isSame(under(one), under(other)), one);
+    const listing = (prefix: string) =>
+      of({ ...allow, Condition: { StringEquals: { "s3:prefix": prefix } } });
+    const prefixes = [
+      ["1/32/a", "1/a"],
+      ["a/128/b", "a/b"],
+      [`${root}/a`, "123456789012/a"],
+    ] as const;
+    for (const [one, other] of prefixes) assert.ok(!isSame(listing(one), listing(other)), one);
+  });
+
   it("has the same outline if only values differ, but not the effect or the elements", () => {
     assert.ok(samePolicyOutline(lowerKeys(of(allow)), of({ ...allow, Action: "s3:*" })));
     assert.ok(!samePolicyOutline(of(allow), of(deny)));
@@ -99,6 +144,13 @@ describe("a bucket policy that a store returns", () => {
     assert.deepEqual(withoutConditionValues(of({ ...allow, Conditions: condition })), [
       { ...shown, Conditions: hidden },
     ]);
+  });
+
+  it("is shown without empty statements, and without the values of unknown keys", () => {
+    assert.deepEqual(
+      withoutConditionValues(of({}, { Effect: "Deny", Actions: "token", MyAction: "token" })),
+      [{ Effect: "Deny", Actions: "[secret]", MyAction: "[secret]" }],
+    );
   });
 });
 
