@@ -8,7 +8,7 @@ import type { ClassDriverArgs } from "./class-driver";
 /** Warns of parameters that a bundled driver rejects. The class itself is valid, so only its users would fail. */
 export function warnOfInvalidParameters(
   { component, logicalName }: NamedComponent,
-  args: Partial<ClassDriverArgs> & { readonly parameters?: unknown },
+  args: Partial<ClassDriverArgs> & { readonly parameters?: unknown; readonly authenticationType?: unknown },
   use: ClassUse,
 ): void {
   if (args.parameters === undefined) return;
@@ -23,6 +23,7 @@ export function warnOfInvalidParameters(
     const problem = classParametersProblem({ driverName, contract, command, s3, postgres }, use, {
       parameters,
       secretParameters,
+      authenticationType: (await resolveInput(args.authenticationType)).value,
     });
     if (problem === undefined) return;
     const text = `${component.constructor.name} ${logicalName} ${problem}. Every new use of the class fails until you correct it.`;

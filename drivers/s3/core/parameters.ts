@@ -7,8 +7,8 @@ import {
 import {
   ACCESS_RULES,
   BUCKET_RULES,
-  RULES,
   SETTING_RULES,
+  s3Rules,
 } from "../../../provider/contracts/s3-parameters/rules";
 import {
   type Parameters,
@@ -31,8 +31,8 @@ export type AccessMode = "rw" | "ro" | "wo";
  *
  * @throws DriverError `invalid-argument` naming the field, key and reason.
  */
-export function checkParameters(field: string, parameters: Parameters): void {
-  check(field, parameters, RULES);
+export function checkParameters(field: string, parameters: Parameters, { grantsRole = false } = {}): void {
+  check(field, parameters, s3Rules({ grantsRole }));
 }
 
 /**
@@ -42,7 +42,7 @@ export function checkParameters(field: string, parameters: Parameters): void {
  * @throws DriverError `invalid-argument` naming the field, key and reason.
  */
 export function checkContext(field: string, context: Parameters): void {
-  check(field, new Map([...context].filter(([key]) => !Object.hasOwn(SETTING_RULES, key))), RULES);
+  check(field, new Map([...context].filter(([key]) => !Object.hasOwn(SETTING_RULES, key))), s3Rules());
 }
 
 /** The parameters that need a feature, and the value with which they do not. */

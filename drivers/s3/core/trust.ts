@@ -1,10 +1,9 @@
 import {
   type OidcSettings,
-  serviceAccountFormats,
   serviceAccountParameter,
+  serviceAccountProblem,
 } from "../../../provider/contracts/extension/roles";
 import { DriverError } from "../../common/driver-error";
-import { quote } from "../../common/text";
 import type { Parameters } from "./parameters";
 import { type Tags, TAG } from "./tags";
 
@@ -26,19 +25,11 @@ export function trustIn(record: Tags): Trust {
  * @throws DriverError `invalid-argument` if it is missing or malformed.
  */
 export function subjectOf(given: Parameters): string {
-  const invalid = (reason: string) =>
-    new DriverError("invalid-argument", `parameters: key "${serviceAccountParameter}": ${reason}`);
   const value = given.get(serviceAccountParameter) ?? "";
-  const [, namespace, name] = /^([^/]*)\/(.*)$/s.exec(value) ?? [];
-  if (namespace === undefined || name === undefined)
-    throw invalid("authentication_type IAM requires it, as namespace/name");
-  for (const [part, [format, expected]] of [
-    [namespace, serviceAccountFormats.namespace],
-    [name, serviceAccountFormats.name],
-  ] as const) {
-    if (!format.test(part)) throw invalid(`${quote(part)} is not ${expected}`);
-  }
-  return `system:serviceaccount:${namespace}:${name}`;
+  const problem = serviceAccountProblem(value);
+  if (problem !== undefined)
+    throw new DriverError("invalid-argument", `parameters: key "${serviceAccountParameter}": ${problem}`);
+  return `system:serviceaccount:${value.replace("/", ":")}`;
 }
 
 /** The parameters that a role has in common with a key. */

@@ -1,3 +1,5 @@
+import { quote } from "../../util/quote";
+
 /** The grant parameter that names the ServiceAccount as `namespace/name`, for drivers with the capability `roles`. */
 export const serviceAccountParameter = "pulumi-cosi/service-account";
 
@@ -10,6 +12,20 @@ export const serviceAccountFormats = {
   namespace: [namespaceFormat, "a namespace: at most 63 lower-case letters, digits and dashes"],
   name: [nameFormat, "the name of a ServiceAccount: at most 253 lower-case letters, digits, dashes and dots"],
 } as const;
+
+/** Validates the value of {@link serviceAccountParameter}. */
+export function serviceAccountProblem(value: string): string | undefined {
+  const [, namespace, name] = /^([^/]*)\/(.*)$/s.exec(value) ?? [];
+  if (namespace === undefined || name === undefined)
+    return "authentication_type IAM requires it, as namespace/name";
+  for (const [part, [format, expected]] of [
+    [namespace, serviceAccountFormats.namespace],
+    [name, serviceAccountFormats.name],
+  ] as const) {
+    if (!format.test(part)) return `${quote(part)} is not ${expected}`;
+  }
+  return undefined;
+}
 
 /** The tokens that a store accepts. */
 export interface OidcSettings {

@@ -2,6 +2,7 @@ import { depthProblem } from "../../util/json-text";
 import { quote } from "../../util/quote";
 import { isRecord, tryParseJson } from "../../util/values";
 import { forEveryRight, rightDefinitions } from "../extension/key-rights";
+import { serviceAccountParameter, serviceAccountProblem } from "../extension/roles";
 import { type Rule, type Rules, oneOf } from "../fields/parameter-rules";
 import { readLifecycle } from "./lifecycle-document";
 import { bytesOf } from "./quota-limit";
@@ -79,8 +80,7 @@ const CLASS_RULES = Object.fromEntries(
   ),
 ) satisfies Record<string, Rule>;
 
-/** The parameters of `cosi-driver-s3`. The driver and previews validate with the same rules. */
-export const RULES: Rules = {
+const RULES: Rules = {
   ...BUCKET_RULES,
   ...SETTING_RULES,
   ...ACCESS_RULES,
@@ -88,3 +88,14 @@ export const RULES: Rules = {
   // Not recorded, because the extension service can also enable it later.
   objectLock: oneOf("true", "false"),
 };
+
+const ROLE_RULES: Rules = { ...RULES, [serviceAccountParameter]: serviceAccountProblem };
+
+/**
+ * The parameters of a request to `cosi-driver-s3`. The driver and previews validate with the same rules.
+ *
+ * @param grantsRole - the request is a grant with the authentication type `IAM`.
+ */
+export function s3Rules({ grantsRole = false } = {}): Rules {
+  return grantsRole ? ROLE_RULES : RULES;
+}

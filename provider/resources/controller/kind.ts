@@ -137,6 +137,7 @@ export async function requireSource(
   const use = model.bucket === undefined ? "grant" : "create";
   const problem = classParametersProblem({ driverName: found["driverName"] }, use, {
     parameters: found["parameters"],
+    authenticationType: found["authenticationType"],
   });
   if (problem === undefined) return found;
   throw new CosiError("InvalidArgument", invalidClassMessage(describe(source.kind, source), problem));

@@ -1,9 +1,10 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { mayGrantRole } from "../../contracts/class-parameters";
 import { deletePrefixesConflict, parseRights, rightsParameters } from "../../contracts/extension/key-rights";
-import { ruleProblem } from "../../contracts/fields/parameter-rules";
+import { type Rules, ruleProblem } from "../../contracts/fields/parameter-rules";
 import { s3NameProblem } from "../../contracts/fields/s3-name";
 import { knownContract } from "../../contracts/registry";
-import { RULES } from "../../contracts/s3-parameters/rules";
+import { s3Rules } from "../../contracts/s3-parameters/rules";
 import type { DriverReference } from "../../driver/reference";
 import { isAmazonEndpoint, type S3Settings } from "../../driver/s3-settings";
 import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
@@ -26,6 +27,7 @@ interface RequestInputs {
   readonly existingBucketId?: string;
   readonly existingAccount?: unknown;
   readonly rotation?: unknown;
+  readonly authenticationType?: unknown;
   readonly logicalName: string;
   readonly endpointOverride?: string | undefined;
   readonly objects?: { readonly model: string; readonly adopted?: boolean | null };
@@ -68,6 +70,7 @@ function validate(
   if (inputs.existingBucketId !== undefined || inputs.existingAccount !== undefined) return;
   if (kind === "bucket" && name !== olds.name)
     failures.validate("name", name, (value) => bucketNameProblem(ctx, value, s3));
+  const rules = s3Rules({ grantsRole: kind === "access" && mayGrantRole(inputs.authenticationType) });
   for (const [key, value] of Object.entries(readStringMap(parameters))) {
     if (isUnknown(value) || value === olds.parameters?.[key]) continue;
     // The driver accepts and ignores it, because an object bucket claim has one map for its bucket and its key.
@@ -76,7 +79,7 @@ function validate(
       failures.add("", `parameters: key "${key}" applies to a key, not to a bucket. Set it on the access.`);
       continue;
     }
-    const problem = parameterProblem(key, value);
+    const problem = parameterProblem(rules, key, value);
     if (problem === undefined) continue;
     // The driver's message can quote the value.
     const masked = `parameters: key ${JSON.stringify(key)}: the S3 driver rejects this key or its secret value`;
@@ -141,8 +144,8 @@ function bucketNameProblem(ctx: RunContext, name: string, s3: S3Settings): strin
   return relaxed;
 }
 
-function parameterProblem(key: string, value: string): string | undefined {
-  const problem = ruleProblem(RULES, key, value);
+function parameterProblem(rules: Rules, key: string, value: string): string | undefined {
+  const problem = ruleProblem(rules, key, value);
   return (
     problem && `parameters: key ${quote(key)}: ${typeof problem === "string" ? problem : problem.reason}`
   );

@@ -162,6 +162,25 @@ describe("a platform's classes in a team's stack, with a simulated engine and a 
       await assertVersioned(id);
     });
 
+    it("accepts an IAM class that names its ServiceAccount, as the sidecar needs", async () => {
+      const { platform, team } = await stacks();
+      const roles = (type: string) =>
+        `${bucketClass("versioning")};${declare(
+          "objectstorage.BucketAccessClass",
+          `driver, authenticationType: "${type}", parameters: { "pulumi-cosi/service-account": "staging/web" }`,
+        )}`;
+      assert.match(await platform.up(roles("Key")), /invalid parameters.*unknown parameter/);
+      assert.equal(await platform.up(roles("IAM")), "");
+      const access = declare(
+        "objectstorage.BucketAccess",
+        `namespace, bucketClaim: ${claim()}, bucketAccessClassName: "${name}", credentialsSecretName: "${name}", serviceAccountName: "web"`,
+      );
+      // The access passes the validation of its class. This store has no OIDC provider, so it cannot issue the role.
+      const output = await team.fails(access);
+      assert.match(output, /S3_DRIVER_OIDC_ISSUER|s3\.oidc/);
+      assert.doesNotMatch(output, /parameters/);
+    });
+
     it("keeps a valid copy, whose create may have been sent", async () => {
       const { team } = await stacks();
       const stepFault = { at: 1, file: "bucket/provider", on: "create" };

@@ -90,7 +90,7 @@ async function grantAccess(
   checkMapSize("parameters", parameters);
   if (authenticationType === AuthenticationType.IAM) {
     const others = withoutServiceAccount(parameters);
-    checkParameters("parameters", others);
+    checkParameters("parameters", parameters, { grantsRole: true });
     const grant = await driver.accounts.grantRole(
       bucketId,
       name,
