@@ -21,6 +21,14 @@ export interface ClaimIdentity {
   readonly resource?: string;
 }
 
+/** The replacement of a claim, as the `diff` of one of its resources has planned it. */
+export interface ClaimChange {
+  /** The inputs of the claim that cause it. */
+  readonly inputs: readonly string[];
+  /** The new claim asks for the bucket of the old one. @default false */
+  readonly keepsBucket?: boolean;
+}
+
 /** What this run has learned about one bucket or claim. Only {@link ResourceRecords} changes it. */
 export type ResourceRecord = Readonly<Entry>;
 
@@ -46,6 +54,7 @@ interface Entry {
 /** One record for each bucket and claim. A bucket's record belongs to its {@link History}, which follows aliases. */
 export class ResourceRecords {
   readonly #records = new Map<History | string, Entry>();
+  readonly #claimChanges = new Map<string, ClaimChange>();
 
   constructor(
     private readonly steps: Steps,
@@ -98,6 +107,15 @@ export class ResourceRecords {
   /** Records what `diff` has planned for a bucket, or that a step has carried it out. */
   plan(record: ResourceRecord, plan: Pick<Entry, "mayResume" | "deletedFirst">): void {
     Object.assign(record, plan);
+  }
+
+  /** Records, for the messages about its bucket, why a claim in the state is replaced. */
+  planClaimChange(kind: string, stored: ClaimIdentity, change: ClaimChange): void {
+    if (change.inputs.length > 0) this.#claimChanges.set(kind + claimKey(stored), change);
+  }
+
+  changeOfClaim(kind: string, stored: ClaimIdentity): ClaimChange | undefined {
+    return this.#claimChanges.get(kind + claimKey(stored));
   }
 
   /** Records, for its accesses, that a bucket is replaced by one that is created first. */

@@ -179,6 +179,11 @@ export function bindingProvider<Own extends object>(
         replaces.push("bucketClass");
       const requested = kind.requestedName?.(news) ?? olds.bucketName;
       if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
+      const { kinds, nameInput } = kind.apiOf(olds);
+      if (nameInput !== undefined && replaces.join() === "requestedBucketName") {
+        const claim = { ...olds.claim, kubernetes: olds.kubernetes };
+        ctx.records.planClaimChange(kinds.claim.kind, claim, { inputs: [nameInput] });
+      }
       const isUnnamed = kind.requestedName?.(olds) !== undefined && kind.requestedName(news) === undefined;
       // The update stores the removal, so that only one run warns.
       const hasWarned =

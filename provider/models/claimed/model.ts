@@ -11,7 +11,13 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
   const { nameInput } = api;
   const claim = kinds.claim.kind;
   const binding = `pass it to the ${claim} as existing${kind}, without the class`;
-  const classMove = `Move the ${terms.claim}'s class or class name, and any driver, to the static ${kind}${kind === "Bucket" ? ", and repeat its protocols there" : ""}`;
+  const isCosi = kind === "Bucket";
+  const classMove =
+    `Move the ${terms.claim}'s class or class name, and any driver, to the static ${kind}` +
+    (isCosi
+      ? ", and repeat its protocols there. Move any settings there too, and remove any deletionPolicy, bucketName " +
+        "and bucketNamePrefix from the claim"
+      : `. Remove any deletionPolicy, waitUntilReady and readyTimeoutSeconds from the ${terms.claim}`);
   // Until the claim is replaced, its own Bucket object has the chosen name, also after a rejected create. A static
   // Bucket therefore needs another name, which BucketInfo would hand to the workloads.
   const nameTaken =
@@ -27,6 +33,11 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
     retentionAdvice:
       `set the ${terms.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
       `changes no existing ${terms.bucket})`,
+    // During the move, the old claim's Bucket object still has the bucket's name.
+    moveAdvice: (id) =>
+      `declare a static ${kind} with existing${kind}Id: ${JSON.stringify(id)}, whose own name must differ from the ` +
+      `${terms.bucket}'s. Then ${binding}${isCosi ? `, and set bucketInfoName: "id" on the claim's accesses` : ""}. ${classMove}`,
+    otherClaimChanges: `a change to the ${terms.claim}'s ${isCosi ? "bucketClass, existingBucket or protocols" : "deploymentClass or existingDeployment"}`,
     advice: {
       policyInput: "deletionPolicy",
       existingId: `existing${kind}Id of a static ${kind}`,

@@ -183,6 +183,8 @@ export function createProvider(ctx: RunContext) {
             rulesOfParameters(news.additionalConfig),
           );
       }
+      const change = { inputs: replaces, keepsBucket: asksForSameBucket(known, olds, news) };
+      ctx.records.planClaimChange(objectBucketClaimKind.kind, olds, change);
       const compared = [
         "owner",
         // An adopted claim's metadata is not written.
@@ -413,6 +415,18 @@ function bucketNameChanged(id: ClaimId, olds: ClaimOutputs, news: ClaimInputs): 
   // Setting or removing bucketName may produce the same name.
   const isEdited = (olds.bucketName ?? "") !== (news.bucketName ?? "");
   return isEdited && newBucketName(news, id.uid) !== id.bucket;
+}
+
+/** True if a replacement of the claim would get its present bucket, because the claim or its class names that bucket. */
+function asksForSameBucket({ bucket, isExisting }: ClaimId, olds: ClaimOutputs, news: ClaimInputs): boolean {
+  const { storageClass } = news;
+  const existing =
+    isRecord(storageClass) && isRecord(storageClass.parameters)
+      ? brownfieldBucketOf(storageClass.parameters)?.bucketId
+      : undefined;
+  if (existing !== undefined) return existing === bucket;
+  // Another class can belong to another store.
+  return olds.storageClassName === news.storageClassName && (isExisting || news.bucketName === bucket);
 }
 
 /** OBC-080. */

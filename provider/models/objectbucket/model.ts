@@ -11,6 +11,8 @@ export function createModel(): Model {
     namesProvisioners: false,
     grantsAtCreate: "either",
     retentionAdvice: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
+    moveAdvice: (id) =>
+      `set bucketName: ${JSON.stringify(id)} and onExistingBucket: "adopt" on the claim, and remove any generateBucketName`,
     advice: {
       policyInput: "reclaimPolicy",
       existingId: "parameters.bucketName of the StorageClass",

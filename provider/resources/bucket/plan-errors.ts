@@ -45,10 +45,11 @@ function replacement({ name, driver, bucketId }: StoredBucket, replaces: readonl
   );
 }
 
+/** @param moveAdvice The edit with which a claim that moves keeps its bucket. */
 export function dataProtectedMessage(
   olds: StoredBucket,
   replaces: readonly string[],
-  { isSameName = false } = {},
+  { isSameName = false, moveAdvice }: { isSameName?: boolean; moveAdvice?: string | undefined } = {},
 ): string {
   const { lostClaim = null } = olds;
   const reason = lostClaim === null ? "" : `: ${lostClaim} no longer exists`;
@@ -61,9 +62,13 @@ export function dataProtectedMessage(
   const toAvoid = replaces.some((cause) => [byOption, "replaceWith"].includes(cause))
     ? " To leave it as it is, remove that option."
     : "";
+  const toTakeAlong =
+    moveAdvice === undefined || lostClaim !== null
+      ? ""
+      : ` To go on using the data, in the update with this change, ${moveAdvice}.`;
   return (
     `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data. ` +
-    `${retentionAdvice(olds, { isSameName })}. To delete it, ${toDelete}.${toAvoid}`
+    `${retentionAdvice(olds, { isSameName })}.${toTakeAlong} To delete it, ${toDelete}.${toAvoid}`
   );
 }
 

@@ -29,6 +29,7 @@ import { modelNamed } from "../model-registry";
 import { wasNotFound } from "../store/operation-guard";
 import { recoverAccount, revokeBucketAccount } from "./account-calls";
 import { deleteBucket, recoverBucket } from "./calls";
+import { adviceForMove, claimKeepsBucket } from "./claim-change";
 import { lifecycleOf } from "./lifecycle";
 import { isDeclaredAgain, isInUse } from "./other-users";
 import { byOption, dataProtectedMessage } from "./plan-errors";
@@ -257,11 +258,11 @@ function reportRetained(
     presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing";
   if (reason === "copy") warnOfBothCopies(ctx, outputs);
   else if (reason === "noRecord") reportNoRecord(ctx, outputs);
-  else if (reason !== "inUse" && bucketId !== null && !isLost) {
+  else if (reason !== "inUse" && bucketId !== null && !isLost && !claimKeepsBucket(ctx, outputs)) {
     const why = retentionReason(reason, policyInput(outputs));
     ctx.log.info(
       `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
-        `To use it again, set ${adoptingInput(outputs, bucketId)}.`,
+        `To use it again, ${adviceForMove(ctx, outputs) ?? `set ${adoptingInput(outputs, bucketId)}`}.`,
     );
   }
 }

@@ -8,6 +8,7 @@ import { CosiError } from "../../util/errors";
 import { belowStack } from "../../util/type-token";
 import { isBundledS3Driver } from "../driver/capabilities";
 import { modelNamed } from "../model-registry";
+import { adviceForMove, changedInputs, claimKeepsBucket } from "./claim-change";
 import {
   byOption,
   dataProtectedMessage,
@@ -46,8 +47,11 @@ export function planReplacement(
   const isReplaced = !acceptsLossOfClaim(ctx, olds, news, replaces);
   const decision = decideDeletion(gatherFacts(ctx, { stored: olds, bucket: olds }, { isReplaced }));
   const isSameName = requestsSameName(ctx, olds, news, replacement);
-  if (decision.action === "reject")
-    throw new CosiError("DataProtected", dataProtectedMessage(olds, replaces, { isSameName }));
+  const causes = changedInputs(ctx, olds, replaces);
+  if (decision.action === "reject") {
+    const moveAdvice = adviceForMove(ctx, olds);
+    throw new CosiError("DataProtected", dataProtectedMessage(olds, causes, { isSameName, moveAdvice }));
+  }
   // Even a bucket whose create was never confirmed may exist, and hold data by now.
   const mayExist = olds.nothingMade !== true;
   // If the new resource adopts the old bucket, the data is retained. That works only if `check` sees the new inputs
@@ -56,10 +60,10 @@ export function planReplacement(
   const losesData = mayExist && mayLoseData(decision) && !adoptsItself;
   const isDeletedFirst = isSameName || !isChecked || olds.objects !== undefined;
   if (losesData && isDeletedFirst && isRejectedAsMoving(ctx, olds))
-    throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, replaces));
+    throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, causes));
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
-    if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, replaces));
+    if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, causes));
     warnOfRetainedBucket(ctx, olds, news, replaces);
   }
   if (!isChecked)
@@ -108,7 +112,8 @@ function warnOfRetainedBucket(
   const { name, bucketId } = olds;
   // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
   const mayReturn = cause === "replaceWith" || (cause === byOption && news.name === name);
-  if (bucketId !== null && !mayReturn) warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
+  if (bucketId !== null && !mayReturn && !claimKeepsBucket(ctx, olds))
+    warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
 }
 
 /**

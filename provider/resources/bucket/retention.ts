@@ -1,4 +1,5 @@
 // Warnings for a program whose effect on retained or shared data may surprise its author.
+import { adviceForMove } from "./claim-change";
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "./state";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { nameInputOf } from "../../util/type-token";
@@ -113,12 +114,15 @@ export function warnOfEmptyReplacement(
     : "";
   const unless =
     news.objects === undefined ? returns : `, unless the program names an existing ${object}${reverts}`;
+  const move = adviceForMove(ctx, olds);
+  const toKeep =
+    move === undefined ? "revert the change before you run pulumi up" : `revert the change, or ${move}`;
   ctx.log.warn(
     object,
     name,
     `the replacement moves workloads to a new, empty ${object}${unless}. The old ${object}` +
       `${bucketId === name ? "" : ` (id ${bucketId})`} is retained at driver ${olds.driver.driverName}, and its data ` +
-      "is not copied. To keep using it, revert the change before you run pulumi up.",
+      `is not copied. To keep using it, ${toKeep}.`,
   );
 }
 

@@ -164,6 +164,7 @@ export function createProvider(ctx: RunContext) {
 
     diff(_id, olds, news) {
       const replaces = identityChanges(olds, news, ["kind", "namespace", "name"]);
+      ctx.records.planClaimChange(olds.kind.kind, olds, { inputs: replaces });
       // A refresh checks ownership against the recorded owner, so keep it current.
       const recorded = ["copied", "told", "owner"] as const;
       const changes =

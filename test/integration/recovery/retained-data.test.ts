@@ -3,6 +3,12 @@ import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
 import { AppStack } from "../../support/recovery/advice/app-stack";
+import {
+  bucketClaim,
+  deploymentRequest,
+  describeMoves,
+  objectBucketClaim,
+} from "../../support/recovery/advice/claim-moves";
 import { advised, ScriptStack } from "../../support/recovery/advice/script-stack";
 import { bucket, database, type Kind, type Server } from "../../support/recovery/advice/servers";
 import type { Executor } from "../../support/sequences/executors/executor";
@@ -13,7 +19,7 @@ import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const destroy = { command: "destroy" } as const;
 
-describe("the way back to retained data after destroy", function () {
+describe("the way back to retained data after destroy or a move", function () {
   this.timeout(180_000);
   const stops: (() => unknown)[] = [];
   let executor: Executor, cluster: TestCluster, server: Server;
@@ -30,6 +36,8 @@ describe("the way back to retained data after destroy", function () {
 
   const scriptStack = async (name: string, { driver }: Kind = bucket) =>
     new ScriptStack(await executor.createStack(name), driver, { ...server.variables, ...cluster.variables });
+
+  const moves = { stack: (kind: Kind) => scriptStack("staging", kind), cluster: () => cluster };
 
   function ofApp(kind: Kind): void {
     const appStack = async (name: string) =>
@@ -84,6 +92,8 @@ describe("the way back to retained data after destroy", function () {
 
   describe("on MinIO", () => {
     ofApp(bucket);
+    describeMoves(bucketClaim, moves);
+    describeMoves(objectBucketClaim, moves);
 
     /** The requests that reach the store through a proxy, which can deny the listing. */
     const requests: string[] = [];
@@ -178,20 +188,7 @@ describe("the way back to retained data after destroy", function () {
         });`;
 
       /** What an application knows that reads only `BucketInfo`. */
-      async function bucketInfo() {
-        const { BucketInfo = "" } = (await cluster.secrets()).get("staging/shop") ?? {};
-        const { bucketName, secretS3 } = (
-          JSON.parse(BucketInfo) as { spec: { bucketName: string; secretS3: Record<string, string> } }
-        ).spec;
-        const { endpoint = "", region = "", accessKeyID = "", accessSecretKey = "" } = secretS3;
-        return {
-          BUCKET_NAME: bucketName,
-          S3_ENDPOINT_URL: endpoint,
-          AWS_REGION: region,
-          AWS_ACCESS_KEY_ID: accessKeyID,
-          AWS_SECRET_ACCESS_KEY: accessSecretKey,
-        };
-      }
+      const bucketInfo = async () => bucketClaim.login((await cluster.secrets()).get("staging/shop") ?? {});
 
       async function destroyedWithData(source: string): Promise<ScriptStack> {
         const stack = await scriptStack("staging");
@@ -245,6 +242,7 @@ describe("the way back to retained data after destroy", function () {
 
   describe("on PostgreSQL", () => {
     ofApp(database);
+    describeMoves(deploymentRequest, moves);
 
     it("works for a renamed DeploymentRequest with another stack's class", async () => {
       await (
