@@ -1,4 +1,4 @@
-import { accountNameOf } from "../../drivers/s3/contracts/cosi-2020-07/account-name";
+import { accountNameOf } from "../../provider/contracts/cosi-2020-07/account-name";
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { ownerOf } from "../../provider/contracts/metadata";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";

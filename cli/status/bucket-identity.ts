@@ -11,6 +11,11 @@ const lost = {
   other: { code: "other-owner", summary: "bucket has other owner" },
 } as const;
 
+const accepted = {
+  copy: "is a copy in an accepted store",
+  confirmed: "was confirmed as this stack's",
+} as const;
+
 export function judgeIdentity(access: StoredAccess, observed: Observation | undefined): Judgement {
   const buckets = bucketsOf(access).map(({ shown }, index) => ({
     shown,
@@ -25,13 +30,13 @@ export function judgeIdentity(access: StoredAccess, observed: Observation | unde
       return [{ ...lost[record], name: shown, message }];
     }),
     notes: buckets.flatMap(({ shown, record }) =>
-      record === "copy"
-        ? `Bucket ${shown} is a copy in an accepted store and has no ownership record, so the driver will never delete it.`
+      record === "copy" || record === "confirmed"
+        ? `Bucket ${shown} ${accepted[record]} and has no ownership record, so the driver will never delete it.`
         : [],
     ),
     checks: buckets.map(({ shown: bucket, own, record }): Check => {
       const check = { bucket, statement: "identity" } as const;
-      if (record !== undefined && record !== "copy")
+      if (record !== undefined && !(record in accepted))
         return { ...check, method: "read from the store", detail: "ownership record" };
       const detail = own === undefined ? "this stack has not created it" : "no ownership record was compared";
       return { ...check, method: "not checked", detail };

@@ -3,6 +3,7 @@ import type { AccessObjects } from "../../provider/lifecycle/model";
 import type { ClaimedApi } from "../../provider/models/claimed/claimed-api";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
+import { select } from "../../provider/util/select";
 import {
   asInput,
   customResource,
@@ -41,6 +42,8 @@ export interface AccessParts<Account extends pulumi.CustomResource> {
   /** Name of the driver whose COSI sidecar must not run. @default no check */
   readonly conflictingSidecar?: pulumi.Output<string>;
   readonly objects?: ModelObjects;
+  /** The buckets and rights of the account, for the checks before a replacement revokes the old key. */
+  readonly programGrant?: pulumi.Inputs;
   /** Declares the account resource. */
   readonly grant: (
     objects: pulumi.Input<AccessObjects>,
@@ -66,7 +69,12 @@ export function writeAccess<Account extends pulumi.CustomResource>(
   const { api, namespace, args, claim, accessClass, credentialsSecretName, spec, conflictingSidecar } = parts;
   const { component, logicalName, installation } = scope;
   const { access: kind } = api.kinds;
-  const guard = guardName(scope, kind, { namespace, warnings: parts.warnings, conflictingSidecar });
+  const guard = guardName(scope, kind, {
+    namespace,
+    warnings: parts.warnings,
+    conflictingSidecar,
+    ...select(parts, ["programGrant"]),
+  });
   const { name } = guard;
   const object = customResource(scope, guard, {
     namespace: parts.bucket.boundNamespace,

@@ -183,6 +183,12 @@ export class BucketAccessRequest extends ComponentResource {
       namespace: this.namespace,
       name: given,
       warnings,
+      programGrant: {
+        bucketId: accessed.bucket?.bucketId,
+        bucketAccessClassName: className,
+        parameters: bucketAccessClass?.parameters,
+        policyActions: bucketAccessClass?.policyActions,
+      },
     });
     const reference = { namespace: this.namespace, name: guard.name };
     const accessName = pulumi

@@ -58,7 +58,7 @@ export interface ObjectScope extends NamedComponent {
 
 export interface GuardArgs extends Pick<
   NameGuardArgs,
-  "namespace" | "copied" | "conflictingSidecar" | "programPolicy" | "changeWarning"
+  "namespace" | "copied" | "conflictingSidecar" | "programPolicy" | "programGrant" | "changeWarning"
 > {
   /** @default the scope's `objectName` */
   readonly name?: pulumi.Input<string>;

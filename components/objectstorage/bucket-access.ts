@@ -332,6 +332,7 @@ function directAccess(
   const keyless = isBundled && checked.apply(({ serviceAccount }) => serviceAccount !== null);
   const customize = accessCustomizer(scope, args, { protocols, keyless });
   const additional = additionalBucketsOf(scope, args);
+  const parameters = bucketAccessClass.parameters.apply((known) => known ?? {});
   return writeAccess(scope, {
     api,
     namespace,
@@ -359,6 +360,15 @@ function directAccess(
       ),
       serviceAccountName: checked.apply((known) => known.serviceAccount),
     },
+    programGrant: {
+      bucketId: claim.bucket.bucketId,
+      bucketAccessClassName: bucketAccessClass.className,
+      parameters,
+      additionalBuckets: additional.additionalBuckets?.map(({ bucket, accessMode }) => ({
+        bucketId: bucket.bucketId,
+        accessMode,
+      })),
+    },
     grant: (objects, uid, options) =>
       new DriverAccess(
         name,
@@ -367,7 +377,7 @@ function directAccess(
           name: nameFromUid("ba-", uid),
           authenticationType: bucketAccessClass.authenticationType,
           bucketAccessClassName: bucketAccessClass.className,
-          parameters: bucketAccessClass.parameters.apply((known) => known ?? {}),
+          parameters,
           ...accountArgs,
           ...(protocol === undefined ? {} : { protocol: optional(protocol.apply(credentialProtocol)) }),
           ...select(args, ["endpoint", "endpointOverride", "caBundle", "pathStyle", "region"]),

@@ -2,7 +2,7 @@ import type { StoreProbe } from "../common/calls/store-guard";
 import type { Environment } from "../common/environment";
 import { amazonS3Url } from "./aws-partition";
 import type { StoreConfig } from "./config";
-import { accountNameOf } from "./contracts/cosi-2020-07/account-name";
+import { accountNameOf } from "../../provider/contracts/cosi-2020-07/account-name";
 import type { Driver } from "./core/driver";
 import { accountUserName } from "./core/user-names";
 

@@ -28,3 +28,11 @@ export const checkCredentialsAdvice = "check the driver's credentials";
 
 /** The exit status of a driver whose configuration is invalid. It is EX_CONFIG of sysexits.h. */
 export const invalidConfigStatus = 78;
+
+/**
+ * Why a call for a bucket without an ownership record was rejected. The provider uses the same words when it finds that
+ * out before a revoke.
+ */
+export function unrecordedBucketCause(bucketId: string, outcome: string): string {
+  return `Bucket ${bucketId} has no ownership record, so it may be someone else's. ${outcome}`;
+}

@@ -59,6 +59,11 @@ export interface ExpectedOwners {
   readonly stackOwners?: readonly string[] | undefined;
   /** Bucket or deployment IDs. Adopted buckets are not listed, because they can have any owner. */
   readonly buckets: readonly string[];
+  /**
+   * Buckets that the caller created and the user has not confirmed. If one has no ownership record, the call must give
+   * no account rights on it, and must not apply a setting that can lose, lock or publish its objects.
+   */
+  readonly requiresRecord?: readonly string[] | undefined;
   /** True if the call's account must have one of the owners. */
   readonly account: boolean;
   /** True if the caller's program has not asked for a delete to empty the bucket, whatever the store has recorded. */
@@ -81,6 +86,9 @@ export const retainedMetadata = "pulumi-cosi-retained";
 
 /** Trailer of a call that was rejected because its account exists, but has no ownership record. */
 export const unrecordedMetadata = "pulumi-cosi-unrecorded";
+
+/** Trailer of a call that was rejected because of {@link ExpectedOwners.requiresRecord}. Its value is the bucket's ID. */
+export const unrecordedBucketMetadata = "pulumi-cosi-unrecorded-bucket";
 
 /** Trailer with one warning for the user, from a call that succeeded. It can be repeated. */
 export const warningMetadata = "pulumi-cosi-warning-bin";

@@ -199,6 +199,7 @@ export class Connection implements Caller {
         attempt: retries.begin(),
         owner: target.owner,
         stackOwners: target.stackOwners,
+        requiresRecord: target.requiresRecord,
         request: target.request,
         onTrailers: (trailers) => {
           for (const warning of trailers.get(warningMetadata))

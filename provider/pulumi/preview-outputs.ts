@@ -10,6 +10,7 @@ import { isAbsent, withValueOf } from "./sdk-workarounds";
 const checkOnly: ReadonlySet<string> = new Set([
   "bucketRecord",
   "nameIsSecret",
+  "programGrant",
   "programPolicy",
   "workloadSecret",
 ]);

@@ -9,8 +9,10 @@ import {
   type RightsParameter,
 } from "../contracts/extension/key-rights";
 import { contractTerms } from "../contracts/registry";
+import type { GrantedRights } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { isNew, type History } from "../run/steps";
+import { select } from "../util/select";
 import { containsUnknown, isUnknown, plain } from "../util/values";
 import type { AccessInputs } from "./bucket-access/inputs";
 
@@ -39,9 +41,12 @@ export function replacedTerms(history: History<Terms>): Terms | undefined {
 }
 
 /** For that delete: the program's inputs. With other rights, the new account has a history of its own. */
-export function forcedSuccessor(ctx: RunContext, { type, id }: History): Terms | undefined {
+export function forcedSuccessor<Inputs = Terms>(
+  ctx: RunContext,
+  { type, id }: History<Inputs, unknown>,
+): Inputs | undefined {
   return ctx.steps
-    .all<Terms>(type)
+    .all<Inputs>(type)
     .find((other) => other.id === id && isNew(other) && other.entry === undefined)?.inputs;
 }
 
@@ -76,6 +81,21 @@ export function gainedRights(
   return isKey
     ? [...gainedOnBuckets(before, after), ...gainedByLimits(before, after)]
     : gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]);
+}
+
+/** True if a key with `after` can do anything on one bucket that a key with `before` cannot, or if that is unknown. */
+export function gainsRightsOn(bucketId: string, before: GrantedRights, after: GrantedRights): boolean {
+  const [old, next] = [before, after].map((key): Rights | undefined => {
+    const others = isUnknown(key.additionalBuckets) ? [] : key.additionalBuckets;
+    const entry = others?.find((other) => other.bucketId === bucketId);
+    if (entry === undefined && key.bucketId !== bucketId) return undefined;
+    return { ...select(key, ["parameters", "policyActions"]), ...(entry && select(entry, ["accessMode"])) };
+  });
+  if (old === undefined || next === undefined || containsUnknown(next)) return true;
+  // Each driver has its own policy actions, so only a shorter list is known to be narrower.
+  const [allowed, wanted = []] = [old.policyActions?.allow, next.policyActions?.allow];
+  const isWithin = (action: string) => (allowed?.length ? allowed.includes(action) : modeOf(old) === "rw");
+  return !wanted.every(isWithin) || gainedRights(old, next, { isKey: true }).length > 0;
 }
 
 /** A mode that only another driver knows cannot be compared. */

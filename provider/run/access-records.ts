@@ -1,3 +1,4 @@
+import type { PolicyActions } from "../contracts/contract";
 import type { GrantedCredentials } from "../contracts/credentials/reader";
 import type { ExpectedStore } from "../contracts/metadata";
 import type { DriverReference } from "../driver/reference";
@@ -114,6 +115,17 @@ export interface KeyPlan {
   readonly address: KeyAddress | undefined;
 }
 
+/** The buckets of a key, and its rights on them. */
+export interface GrantedRights {
+  readonly bucketId: string;
+  readonly additionalBuckets?: readonly { readonly bucketId: string; readonly accessMode?: string }[];
+  readonly parameters?: Record<string, string>;
+  readonly policyActions?: PolicyActions | null;
+}
+
+/** The grant that the program declares for an access object. Without `parameters`, its class cannot be read yet. */
+export type DeclaredGrant = Partial<GrantedRights> & { readonly bucketAccessClassName: string };
+
 /** What this run has learned about one access, across its accounts. Only its methods change it. */
 export type AccessRecord = Readonly<Access>;
 
@@ -136,6 +148,8 @@ class Access {
   current: Account | undefined;
   /** Must pass before anything of a replaced account is deleted. `diff` cannot make calls itself. */
   precondition: (() => Promise<unknown>) | undefined;
+  /** What its old key could do just before a replacement revoked it, if a bucket without a record made that matter. */
+  verifiedRights: GrantedRights | undefined;
   /** Absent if the updates that replaced its earlier accounts have finished. */
   earlierUpdate: "unfinished" | "unknown" | undefined;
   /** The unlisted keys of an unfinished update that have turned out to be held, and that this one lists. */
@@ -150,7 +164,16 @@ class Access {
   /** Records the results of `diff`. */
   expect(
     facts: Partial<
-      Pick<Access, "plan" | "hasStaleBucketList" | "replaced" | "precondition" | "earlierUpdate" | "lateKeys">
+      Pick<
+        Access,
+        | "plan"
+        | "hasStaleBucketList"
+        | "replaced"
+        | "precondition"
+        | "verifiedRights"
+        | "earlierUpdate"
+        | "lateKeys"
+      >
     >,
   ): void {
     Object.assign(this, facts);

@@ -5,7 +5,7 @@ import { ObjectWriters } from "../kubernetes/writers";
 import type { CosiError } from "../util/errors";
 import { KeyedLock } from "../util/locks";
 import { Logger } from "../util/logger";
-import { AccessRecords } from "./access-records";
+import { AccessRecords, type DeclaredGrant } from "./access-records";
 import { ResourceRecords } from "./resource-records";
 import { Restarts } from "./restarts";
 import type { RetainedSearch } from "./retained-search";
@@ -69,4 +69,9 @@ export class RunContext {
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
   readonly controllerChecks = new Map<string, string | null>();
+  /**
+   * The program's grants, by the `<namespace>/<name>` that their access objects have in the state. If such an object is
+   * replaced, Pulumi deletes its account before it passes the account's new inputs.
+   */
+  readonly declaredGrants = new Map<string, DeclaredGrant>();
 }

@@ -273,6 +273,18 @@ export class ExportedState {
     );
   }
 
+  /** The decoded outputs of the resources that have the bucket with this ID through a Driver, without replaced entries. */
+  resourcesOfBucket(bucketId: string, driverSeed: string): Record<string, unknown>[] {
+    return this.#entries
+      .filter(
+        ({ type, isPendingDelete }) => /(dynamic\/cosi|cosi:index):Bucket$/.test(type) && !isPendingDelete,
+      )
+      .map(({ outputs }) => decodeState(outputs))
+      .filter(
+        (outputs) => outputs["bucketId"] === bucketId && stringAt(outputs, "driver", "seed") === driverSeed,
+      );
+  }
+
   /** The entries of an access, found by its account's ID. An access whose grant has failed has only a name. */
   entriesOfAccount(account: {
     readonly name: string;

@@ -7,6 +7,12 @@ export interface StoreRecord {
   readonly store: ExpectedStore | undefined;
   /** Absent if the owner is not checked, as for an adopted bucket. */
   readonly ownership: Ownership | undefined;
+  readonly isAdopted?: boolean;
+  /**
+   * True if a grant needs the bucket's ownership record, because the stack owns the bucket and the user has not confirmed
+   * it. Absent if this run has had no call for the bucket.
+   */
+  readonly requiresRecord?: boolean;
 }
 
 export interface Ownership {
@@ -28,7 +34,9 @@ export class BucketRecords {
 
   /** A resource that adopts the bucket does not replace the record of the resource that created it. */
   set(driver: DriverReference, bucketId: string, record: StoreRecord): void {
-    if (record.ownership === undefined && this.get(driver, bucketId)?.ownership !== undefined) return;
+    const known = this.get(driver, bucketId);
+    if (record.ownership === undefined && known?.ownership !== undefined) return;
+    if (record.isAdopted === true && known?.requiresRecord === true) return;
     this.#records.set(keyOf(driver, bucketId), record);
   }
 

@@ -47,9 +47,10 @@ function hexIn(metadata: Metadata, key: string): string | undefined {
 function parseOwners(json: string): ExpectedOwners {
   return parse<ExpectedOwners>(
     json,
-    ({ owners, stackOwners = [], buckets, account, policy = "Delete" }) =>
+    ({ owners, stackOwners = [], requiresRecord = [], buckets, account, policy = "Delete" }) =>
       areStrings(owners) &&
       areStrings(stackOwners) &&
+      areStrings(requiresRecord) &&
       areStrings(buckets) &&
       typeof account === "boolean" &&
       recordedPolicies.includes(policy),

@@ -9,6 +9,7 @@ import {
   retainedMetadata,
   storeMetadata,
   type Succession,
+  unrecordedBucketMetadata,
   unrecordedMetadata,
   warningMetadata,
   driverWarningMetadata,
@@ -21,7 +22,13 @@ import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
 import { withIssuedKey } from "./issued-key";
 import { isMisconfiguration, StoreWrites } from "./misconfiguration";
-import { OtherOwnerError, OwnerGuard, RetainedError, UnrecordedAccountError } from "./owner-guard";
+import {
+  OtherOwnerError,
+  OwnerGuard,
+  RetainedError,
+  UnrecordedAccountError,
+  UnrecordedBucketError,
+} from "./owner-guard";
 import { type StoreGuard, WrongStoreError } from "./store-guard";
 import { withOrigin } from "./origin";
 
@@ -69,6 +76,7 @@ function markRejection(trailers: Metadata, error: unknown): error is DriverError
   else if (error instanceof OtherOwnerError)
     trailers.set(otherOwnerMetadata, `${error.object} ${encodeURIComponent(error.owner)}`);
   else if (error instanceof RetainedError) trailers.set(retainedMetadata, error.policy);
+  else if (error instanceof UnrecordedBucketError) trailers.set(unrecordedBucketMetadata, error.bucket);
   else return false;
   return true;
 }
@@ -149,7 +157,10 @@ export class Calls {
     const found = store && (await collectWarnings(warnings, () => this.guard?.find(store, owners)));
     if (found !== undefined) trailers.set(presenceMetadata, found.presence);
     if (found?.record !== undefined) trailers.set(recordMetadata, found.record);
-    const ownerGuard = new OwnerGuard(owners);
+    // By accepting another store, the user has confirmed its copies, which have no records.
+    const ownerGuard = new OwnerGuard(
+      formerStore === undefined ? owners : owners && { ...owners, requiresRecord: [] },
+    );
     const response = await collectWarnings(warnings, () =>
       ownerGuard.run(() => withOrigin(metadata, () => call.handle(request, owner, requestId, succession))),
     );

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
+import { unrecordedBucketCause } from "../../../provider/contracts/driver-texts";
 import { type ExpectedOwners, type OwnedKind, inheritedPolicy } from "../../../provider/contracts/metadata";
 import { DriverError } from "../driver-error";
 import { quote } from "../text";
@@ -30,6 +31,17 @@ export class UnrecordedAccountError extends ForeignAccountError {
       "the account has no ownership record, and no key proves that this driver created it, so nothing was changed. " +
         `If it is the account of this access and must be deleted, ${removal}`,
     );
+  }
+}
+
+/** The caller created a bucket of this name, but someone else may have created the one that the store has now. */
+export class UnrecordedBucketError extends DriverError {
+  /** @param outcome - a sentence, without its full stop, that says what was not done. */
+  constructor(
+    readonly bucket: string,
+    outcome: string,
+  ) {
+    super("failed-precondition", unrecordedBucketCause(bucket, outcome));
   }
 }
 
@@ -125,6 +137,11 @@ export class OwnerGuard {
   isUnverified(bucket: string): boolean {
     const found = this.#owners.bucket;
     return this.expected?.buckets.includes(bucket) === true && found.has(bucket) && !found.get(bucket);
+  }
+
+  /** See `ExpectedOwners.requiresRecord`. */
+  requiresRecord(bucket: string): boolean {
+    return this.expected?.requiresRecord?.includes(bucket) === true;
   }
 
   /** True if the caller has adopted a bucket of this owner, and has asked to protect the data of other stacks. */

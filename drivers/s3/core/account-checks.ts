@@ -15,6 +15,7 @@ import type { AccessKey, Backend, Permission } from "./backend";
 import { findExtras } from "./extras";
 import { authenticates, probeKey } from "./key-probe";
 import type { ListedEntry } from "./listing";
+import { requireRecordForGrant } from "./required-record";
 import { grantedRights, tryRights } from "./right-probes";
 import type { Store } from "./store";
 import { TAG } from "./tags";
@@ -146,9 +147,10 @@ export class StoreAccountChecks implements AccountChecks {
   }
 
   resetKey(account: KnownAccount): Promise<AccessKey> {
-    return this.#change(account, (permissions) =>
-      this.backend.users.resetKey(account.accountId, permissions),
-    );
+    return this.#change(account, async (permissions) => {
+      for (const { bucket } of permissions) await requireRecordForGrant(this.backend, bucket);
+      return this.backend.users.resetKey(account.accountId, permissions);
+    });
   }
 
   #change<T>(account: KnownAccount, change: (permissions: readonly Permission[]) => Promise<T>): Promise<T> {

@@ -19,6 +19,7 @@ import {
   requireConsistentRights,
   requireSupported,
 } from "./parameters";
+import { requireRecordForGrant } from "./required-record";
 import { rollBack } from "./roll-back";
 import { isRejection, kindOf, toDriverError } from "./store-error";
 import { type Tags, TAG, hasTags, lineageTag, originTag, ownerTag, requireOwner } from "./tags";
@@ -85,7 +86,7 @@ export class Accounts {
       await this.#requireAbsent(accountRoleName(this.driver, account));
     const accountId = accountUserName(this.driver, account);
     const record = this.#record(bucket, account, parameters);
-    const key = await this.buckets.whileExists(bucket, () =>
+    const key = await this.#whileGrantable(bucket, () =>
       this.lock.run(`user ${accountId}`, () =>
         this.#grant(bucket, accountId, record, parameters, owner, lineage),
       ),
@@ -128,7 +129,7 @@ export class Accounts {
     });
     const accountId = accountRoleName(this.driver, account);
     const identity = { ...this.#record(bucket, account, parameters), [TAG.subject]: subject };
-    const role = await this.buckets.whileExists(bucket, () =>
+    const role = await this.#whileGrantable(bucket, () =>
       this.lock.run(`user ${accountId}`, async () => {
         const { record, isNew } = await this.#ensureRole(roles, accountId, identity, trust, owner, lineage);
         const allow = () => roles.setPermissions(accountId, [permissionOf(bucket, parameters)], record);
@@ -211,14 +212,26 @@ export class Accounts {
         if (permissions.findIndex((known) => known.bucket === other.bucket) <= index) {
           throw new DriverError("invalid-argument", `bucket ${quote(other.bucket)} is listed twice`);
         }
-        if (!canBeBucket(other.bucket) || (await buckets.recordOf(other.bucket)) === undefined) {
+        const found = canBeBucket(other.bucket) ? await buckets.recordOf(other.bucket) : undefined;
+        if (found === undefined) {
           throw new DriverError(
             "not-found",
             `the store has no bucket ${quote(other.bucket)}; restore it, or remove it from the access's additional buckets`,
           );
         }
+        await requireRecordForGrant(this.backend, other.bucket, found);
       }
+      // The write also restores any rights that the account has lost on its first bucket.
+      await requireRecordForGrant(this.backend, bucket);
       await accountStore(this.backend, accountId).setPermissions(accountId, permissions, record);
+    });
+  }
+
+  /** Runs a grant under the lock of its bucket, which must exist and must not be a stranger's. */
+  #whileGrantable<T>(bucket: string, grant: () => Promise<T>): Promise<T> {
+    return this.buckets.whileExists(bucket, async (record) => {
+      await requireRecordForGrant(this.backend, bucket, record);
+      return grant();
     });
   }
 

@@ -37,6 +37,7 @@ export interface AttemptSettings {
   readonly attempt: number;
   readonly owner?: string | undefined;
   readonly stackOwners?: readonly string[] | undefined;
+  readonly requiresRecord?: readonly string[] | undefined;
   readonly request?: string | undefined;
   /** Absent if the call is not for a resource. */
   readonly store?: StoreScope | undefined;
@@ -120,6 +121,7 @@ async function sendOnce<Request, Reply>(
 function metadataOf({
   owner,
   stackOwners,
+  requiresRecord,
   request,
   store,
 }: AttemptSettings): Readonly<Record<string, string>> {
@@ -129,7 +131,9 @@ function metadataOf({
     ...(owner !== undefined && store?.origin ? { [originMetadata]: store.origin } : {}),
     ...(owner !== undefined && store?.succession ? { [successionMetadata]: binary(store.succession) } : {}),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
-    ...(store === undefined ? {} : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners }) }),
+    ...(store === undefined
+      ? {}
+      : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners, requiresRecord }) }),
     ...(store?.expected === undefined ? {} : { [storeMetadata]: binary(store.expected) }),
   };
 }

@@ -24,6 +24,8 @@ export interface DriverErrorDetails {
   readonly driver: string;
   /** Overrides the default advice for the code. */
   readonly hint?: string | undefined;
+  /** See {@link Failure.unrecordedBucket}. */
+  readonly unrecordedBucket?: string | undefined;
   readonly attempts: number;
   readonly seconds: number;
   /** True if any attempt may have taken effect. */
@@ -80,5 +82,7 @@ export interface Failure {
   readonly unprocessed?: boolean;
   /** Overrides the default advice for the code. */
   readonly hint?: string | undefined;
+  /** The driver rejected the call because this bucket has no ownership record. */
+  readonly unrecordedBucket?: string;
   readonly reading?: InterpretedError;
 }

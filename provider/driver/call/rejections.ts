@@ -6,6 +6,7 @@ import {
   nothingChanged,
   otherOwnerMetadata,
   retainedMetadata,
+  unrecordedBucketMetadata,
   unrecordedMetadata,
   wrongStoreMetadata,
 } from "../../contracts/metadata";
@@ -13,7 +14,25 @@ import { withCode } from "../../util/errors";
 import type { Logger } from "../../util/logger";
 import type { StatusError } from "../connect/channel";
 import type { Failure } from "./driver-error";
-import { acceptOwnerVariable, acceptStoreVariable, type StoreScope } from "./store-scope";
+import {
+  acceptBucketVariable,
+  acceptOwnerVariable,
+  acceptStoreVariable,
+  type StoreScope,
+} from "./store-scope";
+
+/** What to do about a bucket that the stack created, but that has no ownership record. */
+export function confirmationAdvice(bucketId: string): string {
+  return (
+    "Check the bucket's objects. If it is yours, confirm that by running pulumi up once with " +
+    `${acceptBucketVariable}=${bucketId}. If it is not yours, remove the bucket and its accesses from the program and ` +
+    "run pulumi up, which revokes their keys and never deletes the bucket. You can then add it again under another name."
+  );
+}
+
+/** For a user who must end a leaked key before there is time to find out whose bucket it is. */
+export const revocationAdvice =
+  "To revoke only the old key, remove its access from the program and run pulumi up, or delete its account in the store.";
 
 /** Interprets the trailers with which a bundled driver explains a rejection. Returns `undefined` for other errors. */
 export function readRejection(
@@ -22,12 +41,13 @@ export function readRejection(
   verb: Verb,
   scope: StoreScope | undefined,
 ): Failure | undefined {
-  const [override, found, misconfigured, retained, unrecorded] = [
+  const [override, found, misconfigured, retained, unrecorded, unrecordedBucket] = [
     wrongStoreMetadata,
     otherOwnerMetadata,
     misconfiguredMetadata,
     retainedMetadata,
     unrecordedMetadata,
+    unrecordedBucketMetadata,
   ].map((key) => trailers?.get(key)[0]?.toString());
   const reason = log.secrets.apply(given);
   const failure = { code, reason, undecodable: false };
@@ -55,6 +75,10 @@ export function readRejection(
     const hint =
       verb === "revoke" ? "Then repeat the command." : "Then run `pulumi up --refresh` to get a new key.";
     return { ...failure, errorCode: "RecordMissing", hint };
+  }
+  if (unrecordedBucket !== undefined) {
+    const hint = `${confirmationAdvice(unrecordedBucket)} ${revocationAdvice}`;
+    return { ...failure, errorCode: "RecordMissing", unprocessed: true, unrecordedBucket, hint };
   }
   if (found === undefined) return undefined;
   const [kind, owner = ""] = found.split(" ");

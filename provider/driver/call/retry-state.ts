@@ -116,6 +116,7 @@ export class RetryState {
       errorName: failure.reading?.name,
       reason: failure.reason,
       hint: failure.hint ?? failure.reading?.hint,
+      unrecordedBucket: failure.unrecordedBucket,
       subject: this.#target.subject,
       terms: this.#terms,
       advice: this.#target.advice,

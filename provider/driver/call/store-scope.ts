@@ -13,6 +13,9 @@ export const acceptStoreVariable = "PULUMI_COSI_ACCEPT_STORE";
 /** Names further owners of resources whose state does not prove their owner. */
 export const acceptOwnerVariable = "PULUMI_COSI_ACCEPT_OWNER";
 
+/** Lists the IDs of buckets that lack their ownership record, but that the user has confirmed as the stack's own. */
+export const acceptBucketVariable = "PULUMI_COSI_ACCEPT_BUCKET";
+
 /** The store and the owners of the resource that is being created, read, updated or deleted. */
 export interface StoreScope {
   readonly expected: ExpectedStore | undefined;

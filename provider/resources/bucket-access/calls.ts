@@ -35,6 +35,7 @@ import { withSecretCa } from "./store-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { requiresRoles, serviceAccountParameters } from "./service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
+import { changingBuckets, grantingNewAccount } from "./unconfirmed-buckets";
 import { revokeUnrecorded } from "./unrecorded-account";
 import { select } from "../../util/select";
 import { replacedTerms, warnOfGainedRights } from "../gained-rights";
@@ -111,7 +112,8 @@ export async function grantAccess(
     // The result is not needed here. But if one of the user's templates cannot be rendered with these credentials, the
     // error must occur inside this block, which revokes the new account.
     secretDataOf(inputs, account);
-    if (inputs.additionalBuckets !== undefined) await setAdditionalBuckets(ctx, inputs, accountId);
+    if (inputs.additionalBuckets !== undefined)
+      await grantingNewAccount(ctx, inputs, (required) => sendBuckets(ctx, inputs, accountId, required));
     const { replaced } = ctx.accesses.of(inputs);
     await KeyVerifier.for(ctx, inputs, granted)?.requireWorking(
       KeyVerifier.for(ctx, inputs, replaced?.granted),
@@ -136,14 +138,33 @@ export async function requireExtensionSupport(
   await requireCapabilities(ctx, inputs.driver, callTarget(ctx, inputs), needed, undefined, advice);
 }
 
-/** Replaces the account's whole list of additional buckets. The key does not change. */
-export async function setAdditionalBuckets(
+/**
+ * Replaces the account's whole list of additional buckets. The key does not change.
+ *
+ * @param account The account with its present list.
+ */
+export function setAdditionalBuckets(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: AccessOutputs & { readonly accountId: string },
+): Promise<void> {
+  return changingBuckets(ctx, account, inputs, (required) =>
+    sendBuckets(ctx, inputs, account.accountId, required),
+  );
+}
+
+async function sendBuckets(
   ctx: RunContext,
   inputs: CheckedInputs,
   accountId: string,
+  requiresRecord: readonly string[] | undefined,
 ): Promise<void> {
   const { driver, bucketId, objects, additionalBuckets = [] } = inputs;
-  const target = { ...callTarget(ctx, inputs), owner: ownerOf(driver, objects?.kubernetes.stackId) };
+  const target = {
+    ...callTarget(ctx, inputs),
+    owner: ownerOf(driver, objects?.kubernetes.stackId),
+    requiresRecord,
+  };
   await extensionClient(connect(ctx, driver), target).updateBucketAccess({
     bucketId,
     accountId,
@@ -151,10 +172,11 @@ export async function setAdditionalBuckets(
   });
 }
 
+/** @param attempt `isLookup`: the grant only finds an account to revoke it, so no workload gets its key. */
 async function sendGrant(
   ctx: RunContext,
   inputs: CheckedInputs,
-  { earlierAttempt }: Attempt,
+  { earlierAttempt, isLookup = false }: Attempt & { readonly isLookup?: boolean },
   lifecycle?: AccessLifecycle,
 ): Promise<GrantedAccess> {
   const secrets = await driverSecrets(ctx, inputs, { earlierAttempt });
@@ -170,7 +192,9 @@ async function sendGrant(
     const parameters = { ...inputs.parameters, ...roleParameters };
     const terms = select(inputs, ["policyActions", "serviceAccount"]);
     const request = { bucketId, bucketInfo, name, authenticationType, parameters, secrets, ...terms };
-    result = await connect(ctx, inputs.driver).client.grantAccess(request, target);
+    const send = (requiresRecord?: readonly string[]) =>
+      connect(ctx, inputs.driver).client.grantAccess(request, { ...target, requiresRecord });
+    result = await (isLookup ? send() : grantingNewAccount(ctx, inputs, send));
   } catch (error) {
     const isOutcomeUnknown = outcomeIsUnknown(error);
     // GRPC-079: the error below says this too. The separate warning lets an audit for stray credentials find it in the
@@ -294,7 +318,7 @@ export async function recoverAccount(
   outputs: CheckedInputs,
 ): Promise<RevocableAccount | null> {
   try {
-    const reply = await sendGrant(ctx, outputs, { earlierAttempt: true });
+    const reply = await sendGrant(ctx, outputs, { earlierAttempt: true, isLookup: true });
     return { accountId: reply.accountId, ...issuedFields(reply) };
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))

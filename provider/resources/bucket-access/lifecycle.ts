@@ -57,6 +57,7 @@ import {
   revokeOrphanInStatus,
   revokeOrphans,
 } from "./remove";
+import { unrecordedBucketIn } from "./unconfirmed-buckets";
 import { adoptionTime } from "./adopted-key";
 import { withStoreAddress } from "./adopted-address";
 
@@ -240,7 +241,8 @@ async function updateAdditionalBuckets(
   const additionalBuckets = inputs.additionalBuckets ?? olds.additionalBuckets;
   if (additionalBuckets === undefined) return;
   await requireExtensionSupport(ctx, inputs);
-  const { rights } = await inspectAccount(ctx, { ...olds, ...account, driver: inputs.driver });
+  const stored = { ...olds, ...account, driver: inputs.driver };
+  const { rights } = await inspectAccount(ctx, stored);
   if ((isUnchecked(rights) || rights.lost.length > 0) && !ctx.accesses.of(inputs).hasStaleBucketList) {
     if (sameValue(inputs.additionalBuckets, olds.additionalBuckets) && olds.__unconfirmedBuckets !== true) {
       if (!isUnchecked(rights)) warnOfLostRights(ctx, olds, rights.lost);
@@ -249,8 +251,18 @@ async function updateAdditionalBuckets(
     warnOfEndedRestrictions(ctx, olds, rights);
   }
   try {
-    await setAdditionalBuckets(ctx, inputs, account.accountId);
+    await setAdditionalBuckets(ctx, inputs, stored);
   } catch (error) {
+    // The driver has changed nothing. If the state had the new list, the next update would take it for the account's.
+    if (unrecordedBucketIn(error) !== undefined) {
+      const unchanged = { ...inputs, additionalBuckets: olds.additionalBuckets ?? [] };
+      throw failedAccess(
+        unchanged,
+        { ...account, ...select(olds, ["__unconfirmedBuckets"]) },
+        errorText(error),
+        error,
+      );
+    }
     // The call may have taken effect. Storing the list makes the next update send the program's list again, even if the
     // program has removed all additional buckets by then.
     const unconfirmed = { ...account, __unconfirmedBuckets: true } as const;

@@ -203,13 +203,19 @@ export async function recordedLineage(
 }
 
 /** The calls of the account service for an access. */
-export function accountClient(ctx: RunContext, access: AccessOutputs, limitSeconds = checkLimitSeconds) {
+export function accountClient(
+  ctx: RunContext,
+  access: AccessOutputs,
+  limitSeconds = checkLimitSeconds,
+  requiresRecord?: readonly string[],
+) {
   const { driver, bucketId: bucket, logicalName } = access;
   const target = {
     bucket,
     subject: `access ${logicalName}`,
     driverName: driverNameOf(ctx, driver),
     limitSeconds,
+    requiresRecord,
   };
   return extensionClient(connect(ctx, driver), target);
 }

@@ -14,6 +14,7 @@ import type { Observations } from "../../keys/facts";
 import { errorText } from "../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
 import { identifyAccess } from "../../run/resource-id";
+import { isNew } from "../../run/steps";
 import { finishPostponedDelete } from "../bucket/postponed-delete";
 import { accessLifecycle } from "../model-registry";
 import { issuedFields, type KnownAccount } from "./account";
@@ -27,6 +28,7 @@ import { revokeWaitingTokens } from "./renewal";
 import { accountOf, lostKeyOf, oldCredentialDetector, sharesLogin, warnOfSharedLogin } from "./replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "./state";
+import { requireGrantableAfterRevoke } from "./unconfirmed-buckets";
 import { isAccountGone, narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
 import { forcedSuccessor, warnOfGainedRights } from "../gained-rights";
 
@@ -38,7 +40,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
     warnOfGainedRights(ctx, outputs, forcedSuccessor(ctx, deletion.history));
   const planned = deleteCall(ctx, accountOf(ctx, outputs), deletion);
   const { record, credentials } = planned.account;
-  await record.precondition?.();
+  await (record.precondition?.() ?? requireForcedGrant(ctx, outputs, deletion));
   const call = await withUntrackedKeys(ctx, outputs, planned);
   const buckets = call.successor?.buckets ?? [];
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
@@ -66,6 +68,19 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
     await narrowWaitingKeys(ctx, outputs, credentials ? [credentials.key] : [], buckets);
   else if (decision.action === "release") await releaseAccount(ctx, outputs, decision.reason, observed);
   else await releaseAllObjects(ctx, outputs);
+}
+
+/** `diff` plans no precondition if `--replace` or a resource option makes Pulumi revoke the old key first. */
+async function requireForcedGrant(
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  { history, removal }: AccessDelete,
+) {
+  if (removal !== "deleteFirst" && removal !== "unknown") return;
+  const own = isNew(history) ? history.inputs : undefined;
+  const next = own ?? forcedSuccessor(ctx, history);
+  if (next === undefined || next.existingAccount !== undefined) return;
+  await requireGrantableAfterRevoke(ctx, outputs, next, own && ctx.accesses.at(history));
 }
 
 function observeKey(ctx: RunContext, outputs: AccessOutputs, successor: Entry | undefined): Observations {

@@ -13,6 +13,7 @@ import type { CheckedInputs } from "./inputs";
 import { accountClient, inspectAccount, type AccountObservation } from "./observation";
 import { guardNewSecret, isOutdatedBySecret } from "./replacement";
 import type { AccessOutputs } from "./state";
+import { unconfirmedBuckets } from "./unconfirmed-buckets";
 
 type NewKey = Pick<KnownAccount, "grantedAt" | "__repairFailed"> & { readonly granted: GrantedCredentials };
 
@@ -110,14 +111,16 @@ function damageToKey(
   return key === "dead" && olds.__repairFailed !== true ? "rejectsKey" : undefined;
 }
 
-function sendRepair(
+async function sendRepair(
   ctx: RunContext,
   stored: AccessOutputs,
   part: { removeExtraRights: true } | { resetKey: true },
 ) {
   const { bucketId, accountId, additionalBuckets = [] } = stored;
   const account = { bucketId, accountId: accountId ?? "", additionalBuckets };
-  return accountClient(ctx, stored, Infinity).repairAccount({
+  // The stack has no working key, so a new secret would let it open these buckets again.
+  const requiresRecord = "resetKey" in part ? await unconfirmedBuckets(ctx, stored) : undefined;
+  return accountClient(ctx, stored, Infinity, requiresRecord).repairAccount({
     ...{ ...account, removeExtraRights: false, resetKey: false },
     ...part,
   });

@@ -5,6 +5,7 @@ import type { KnownAccount } from "./account";
 import { requireExtensionSupport } from "./calls";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
+import { requireGrantableAfterRevoke, type Grant } from "./unconfirmed-buckets";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account, WorkloadSecret } from "../../run/access-records";
@@ -21,7 +22,7 @@ import { withAliasAdvice } from "../../pulumi/reverted-rename";
 import { pathOf } from "../../kubernetes/object";
 import { belowStack } from "../../util/type-token";
 import { select } from "../../util/select";
-import { containsUnknown, plain } from "../../util/values";
+import { containsUnknown, plain, unknownValue } from "../../util/values";
 import { isOtherDriver } from "../driver/driver-reference";
 import { accessLifecycle } from "../model-registry";
 import { identifyAccess } from "../../run/resource-id";
@@ -286,6 +287,8 @@ export async function requireReplaceable(
     // lacks, but Pulumi passes the program's inputs only after the old key is gone.
     const advice = containsUnknown(news) ? adviceForStoredInput : undefined;
     await requireExtensionSupport(ctx, { authenticationType, ...news, ...stored }, advice);
+    if (adopted(news) === undefined)
+      await requireGrantableAfterRevoke(ctx, olds, nextGrant(ctx, olds, news), ctx.accesses.of(olds));
   }
   if (objects === undefined) return;
   // OS1-006: a running COSI sidecar would stop the grant. The state has the `allowController` setting from when the access
@@ -293,4 +296,23 @@ export async function requireReplaceable(
   const current = ctx.controllerChecks.get(`${objects.model}/${objects.access.namespace}`);
   const checked = current === undefined ? objects : { ...objects, conflictingDeployment: current };
   await accessLifecycle(ctx, checked).requireNoController(driver.driverName);
+}
+
+/** The grant that follows a replacement. If the access's object is replaced too, `news` has only the stored values. */
+function nextGrant(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): Grant {
+  const { driver } = news;
+  const declared =
+    olds.objects && containsUnknown(news) && ctx.declaredGrants.get(pathOf(olds.objects.access));
+  if (!declared) return { ...news, ...classTermsOf(ctx, olds) };
+  const isSameClass = declared.bucketAccessClassName === olds.bucketAccessClassName;
+  const unread = isSameClass
+    ? select(olds, ["parameters", "policyActions"])
+    : { parameters: { accessMode: unknownValue } };
+  return { driver, bucketId: unknownValue, ...(declared.parameters === undefined && unread), ...declared };
+}
+
+/** The values of a class that the program declares. The checked inputs may have an older copy. */
+function classTermsOf(ctx: RunContext, access: AccessOutputs) {
+  const current = ctx.accesses.of(access).currentClass;
+  return current === undefined || "kind" in current ? {} : select(current, ["parameters", "policyActions"]);
 }

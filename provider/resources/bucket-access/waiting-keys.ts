@@ -192,14 +192,16 @@ export async function narrowWaitingKeys(
     const found = await inspectAccount(ctx, { ...before, granted: null });
     if (found.key !== "missing") warnOfEndedRestrictions(ctx, before, found.rights);
     const access = { ...before, additionalBuckets };
-    await setAdditionalBuckets(ctx, access, key.accountId).catch(async (error: unknown) => {
+    await setAdditionalBuckets(ctx, access, { ...before, granted: null }).catch(async (error: unknown) => {
       if (!hasCode(error, status.NOT_FOUND)) throw error;
       // Either a remaining bucket is missing, or the account is already revoked.
-      await setAdditionalBuckets(ctx, { ...access, additionalBuckets: [] }, key.accountId).catch(
-        (again: unknown) => {
-          if (!hasCode(again, status.NOT_FOUND)) throw again;
-        },
-      );
+      await setAdditionalBuckets(
+        ctx,
+        { ...access, additionalBuckets: [] },
+        { ...before, granted: null },
+      ).catch((again: unknown) => {
+        if (!hasCode(again, status.NOT_FOUND)) throw again;
+      });
     });
   }
   return keys.map((key) => limitedTo(key, buckets));

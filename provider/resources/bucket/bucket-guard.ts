@@ -16,6 +16,7 @@ import {
   type Expectation,
 } from "../store/operation-guard";
 import { matchStore } from "../store/store-match";
+import { isBeingConfirmed, isUnconfirmed } from "./confirmation";
 import { findUrn, missingBucket, warnOfMissingBucket } from "./missing-bucket";
 import { hasUniqueName } from "./naming";
 import { warnOfLostRecord } from "./lost-record";
@@ -70,7 +71,14 @@ export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undef
  */
 export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
   const { store, buckets } = expectation(bucket, undefined);
-  const record = { store, ownership: buckets[0]?.[1] };
+  // A bucket that this run has created is the stack's own, even if the store does not return its record yet.
+  const isNew = ctx.records.bucketByName(driver, bucket.name).createdBy !== undefined;
+  const record = {
+    store,
+    ownership: buckets[0]?.[1],
+    isAdopted: !isOwned(bucket),
+    requiresRecord: isUnconfirmed(bucket) && !isNew,
+  };
   if (bucket.bucketId !== null) ctx.bucketRecords.set(driver, bucket.bucketId, record);
   return record;
 }
@@ -114,6 +122,7 @@ function expectation(olds: BucketOutputs | undefined, news: BucketInputs | undef
     store: followsDriver(olds, news) ? undefined : storeOf(olds),
     buckets: olds.bucketId === null ? [] : [[olds.bucketId, ownership]],
     created: isOwned(olds) ? "bucket" : undefined,
+    confirms: news !== undefined && contractTerms(olds.driver).object === "bucket" && isBeingConfirmed(olds),
     ...(news === undefined && { keepsObjects: !deletesContents(olds) }),
   };
 }

@@ -2,6 +2,7 @@
 // and `pulumi-cosi status` both use this file.
 import { noOwner, type RecordState } from "../../contracts/metadata";
 import { knownContract } from "../../contracts/registry";
+import { confirmationAdvice } from "../../driver/call/rejections";
 import { storeScope, type StoreScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
 import { withCode } from "../../util/errors";
@@ -10,17 +11,20 @@ import { isOwned, type BucketOutputs } from "./state";
 
 /**
  * The state of the ownership record that the driver found on a bucket that this stack owns. `copy` means that the
- * record is missing because the bucket was copied from another store.
+ * record is missing because the bucket was copied from another store, and `confirmed` that the user has accepted the
+ * bucket without it.
  *
  * @returns `undefined` if the bucket is adopted or missing, or if the record's owner could not be compared.
  */
 export function recordIn(
   scope: StoreScope | undefined,
   bucket: BucketOutputs,
-): RecordState | "copy" | undefined {
+): RecordState | "copy" | "confirmed" | undefined {
   if (scope?.presence !== "present" || scope.record === undefined || !isOwned(bucket)) return undefined;
-  if (scope.record === "none")
-    return bucket.__isCopy === true || scope.formerStore !== undefined ? "copy" : "none";
+  if (scope.record === "none") {
+    if (bucket.__isCopy === true || scope.formerStore !== undefined) return "copy";
+    return bucket.__isConfirmed === true ? "confirmed" : "none";
+  }
   // An older state may not list all the owner IDs that the stack has had, and the stack's own record could then look
   // foreign. So the driver's result counts only if the list is complete and was sent for this bucket.
   const isCompared = scope.ownersAreComplete && scope.owners.buckets.includes(bucket.bucketId ?? "");
@@ -42,10 +46,12 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
     );
   }
   const problem =
-    `The ownership record of bucket ${shown} is missing, so the driver will never delete it. The bucket was deleted ` +
-    "and created again, or its tags were overwritten. Check its objects, and restore any that are lost.";
+    `The ownership record of bucket ${shown} is missing, so the driver will never delete it. Either its tags were ` +
+    "overwritten, or it was deleted and created again, possibly by someone else. Until you confirm it, it gets no new " +
+    `access and no setting that can lose, lock or publish objects. ${confirmationAdvice(shown)}`;
+  // These resources cannot write the record again.
   if (bucket.objects !== undefined || knownContract(bucket.driver.contract)?.grantsAtCreate === true)
-    return `${problem} This kind of resource cannot write the record again, but can go on using the bucket.`;
+    return problem;
   const inputs = `existingBucketId: ${JSON.stringify(shown)} and takeOwnershipFrom: "${noOwner}"`;
   // The advice can need an earlier update. Setting `existingBucketId` replaces the resource, which is rejected under
   // `Delete`. And the record is written only when `takeOwnershipFrom` changes, so a present value must be removed
@@ -55,7 +61,7 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
     ...(bucket.takeOwnershipFrom === undefined ? [] : ["without takeOwnershipFrom"]),
   ].join(" and ");
   const first = preparation && `first run \`pulumi up\` ${preparation}. Then `;
-  return `${problem} To own it again, ${first}set ${inputs} in place of any ${nameInputOf(bucket.parent)}, and run \`pulumi up\`.`;
+  return `${problem} If it is yours and you want to own it again, ${first}set ${inputs} in place of any ${nameInputOf(bucket.parent)}, and run \`pulumi up\`.`;
 }
 
 /**

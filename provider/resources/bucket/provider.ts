@@ -24,6 +24,7 @@ import {
 } from "./settings";
 import type { BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./bucket-guard";
+import { isBeingConfirmed } from "./confirmation";
 import { guardDeclaredFilters } from "./declared-rules";
 import { replacedTerms, warnOfGainedRights } from "../gained-rights";
 import { knownContract } from "../../contracts/registry";
@@ -62,7 +63,10 @@ export function createProvider(ctx: RunContext) {
       if (result.replaces?.length) return result;
       const isDeclared = step.reason === "program";
       if (isDeclared) guardDeclaredFilters(ctx, olds, news, step.history.options);
-      const changes = diffSettings(ctx, olds, news, step) || result.changes === true;
+      const changes =
+        diffSettings(ctx, olds, news, step) ||
+        result.changes === true ||
+        (isDeclared && isBeingConfirmed(olds));
       if (isDeclared) publish(ctx, olds, news);
       if (isDeclared && !changes)
         keepSettings(ctx, olds, (state) => updateBucket(state, news, step.history.options));

@@ -11,6 +11,7 @@ import { identifyBucket } from "../../run/resource-id";
 import { errorText } from "../../util/error-text";
 import { connect } from "../driver/driver-reference";
 import { aliasesOf } from "./aliases";
+import { isConfirmedNow, isUnconfirmed } from "./confirmation";
 import { appliesTo, isAdopted, knownFields, managedFields, resourceOf, settingOf } from "./managed-settings";
 import { reportOverwritten, withOverwritten, type Overwritten } from "./overwritten-settings";
 import { explain, warnOfIdlePurge } from "./settings-errors";
@@ -195,10 +196,14 @@ export class SettingsWriter {
   }
 
   #client(stackOwners?: string[]) {
-    const { ctx, inputs } = this;
+    const { ctx, olds, inputs } = this;
+    const bucketId = this.#bucketId;
+    // Without an ID in the state, this operation has just created the bucket.
+    const isDoubtful = olds?.bucketId === bucketId && isUnconfirmed(olds) && !isConfirmedNow(bucketId);
     return extensionClient(connect(ctx, inputs.driver), {
-      ...targetOf(ctx, inputs, this.#bucketId),
+      ...targetOf(ctx, inputs, bucketId),
       stackOwners,
+      requiresRecord: isDoubtful ? [bucketId] : undefined,
     });
   }
 }

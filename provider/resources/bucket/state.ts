@@ -118,6 +118,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __store?: string;
   /** The bucket was copied to the store in `__store` without its ownership record. */
   __isCopy?: boolean;
+  /** The user has confirmed that the bucket is this stack's, although it has no ownership record. */
+  __isConfirmed?: boolean;
   /** The store has not recorded the change to `Retain`, so the next update sends it again. */
   __policyUnrecorded?: boolean;
   /** Present while `settings` is not fully applied: the fields that this resource may have written. */

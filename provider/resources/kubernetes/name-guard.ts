@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { isRecord, isUnknown, sameValue, secretValues } from "../../util/values";
+import { isRecord, isUnknown, sameValue, secretValues, withoutNulls } from "../../util/values";
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
@@ -15,6 +15,7 @@ import { pathOf, type KubernetesKind } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
 import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
 import { rejectRevertedRename } from "../../pulumi/reverted-rename";
+import type { DeclaredGrant } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { objectProviderWithSteps } from "../../lifecycle/object-provider";
@@ -49,6 +50,8 @@ export interface NameGuardArgs {
   told?: DeepInput<Record<string, string>> | undefined;
   /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
   programPolicy?: pulumi.Input<string> | undefined;
+  /** For an access: the program's grant. `check` records it for this run; it is not stored. */
+  programGrant?: pulumi.Inputs | undefined;
 }
 
 export interface ChangeWarning {
@@ -81,6 +84,7 @@ interface NameGuardInputs {
   copied?: Copied | null;
   told?: Record<string, string> | null;
   programPolicy?: string;
+  programGrant?: DeclaredGrant;
 }
 
 interface NameGuardOutputs extends NameGuardInputs {
@@ -135,9 +139,11 @@ export function createProvider(ctx: RunContext) {
     identify: (guard) => identifyChild(`guard of ${stringAt(guard, "kind", "kind") ?? ""}`, guard),
     inputKeys,
 
-    check(olds, { programPolicy, ...given }, failures) {
+    check(olds, { programPolicy, programGrant, ...given }, failures) {
       rejectModeChange(olds, "direct");
       ctx.records.declareClaim(given, olds, programPolicy);
+      if (programGrant !== undefined && olds.name !== undefined)
+        ctx.declaredGrants.set(pathOf({ ...olds, name: olds.name }), withoutNulls(programGrant));
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;

@@ -16,6 +16,7 @@ import {
 } from "../../driver/call/store-scope";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import { CosiError, withCode } from "../../util/errors";
+import { split } from "../../util/select";
 import { isRecord, sameValue, secretOutput } from "../../util/values";
 import { withGoneStore } from "./gone-store";
 import { addressOfStore, matchStore } from "./store-match";
@@ -47,6 +48,8 @@ interface RecordOutputs {
   readonly __formerStores?: readonly string[];
   /** The bucket has moved to an accepted store, where its copy had no ownership record. */
   readonly __isCopy?: boolean;
+  /** The user has confirmed that the bucket is this stack's, although it has no ownership record. */
+  readonly __isConfirmed?: boolean;
   /** Owners from before the stack id changed, for example by `pulumi state move`. The store keeps the first one. */
   readonly __formerOwners?: readonly string[];
   /** The former owners have been tracked since the create. Only for owners that are derived from a stack id. */
@@ -72,6 +75,8 @@ export interface Expectation {
   readonly account: Ownership | undefined;
   /** The object that the driver created for the resource. Absent if it is adopted. */
   readonly created: OwnedKind | undefined;
+  /** The user confirms the bucket in this update. */
+  readonly confirms?: boolean;
   readonly succession?: Succession | undefined;
   /** A delete must not empty the bucket. */
   readonly keepsObjects?: boolean;
@@ -106,8 +111,13 @@ export class OperationGuard<Inputs extends OwnedResource, Outputs extends Stored
     const namespace = origin?.namespace ?? (news.objects?.access ?? news.objects?.claim)?.namespace;
     const formatted = isRecord(origin) ? formatOrigin({ ...origin, namespace }) : undefined;
     return this.#record(olds, news, formatted, async (scope) => {
-      if (olds !== undefined && scope.expected !== undefined && needsVerification(olds, news.driver)) {
-        const isDoubted = wasNotFound(olds) || scope.expected.accepted !== undefined;
+      const { confirms = false } = this.expect(olds, news);
+      if (
+        olds !== undefined &&
+        scope.expected !== undefined &&
+        (confirms || needsVerification(olds, news.driver))
+      ) {
+        const isDoubted = confirms || wasNotFound(olds) || scope.expected.accepted !== undefined;
         await askStore(
           this.ctx,
           { ...olds, driver: news.driver },
@@ -137,7 +147,8 @@ export class OperationGuard<Inputs extends OwnedResource, Outputs extends Stored
     const isInPlace = olds.__store !== undefined && matchStore(scope) === "same";
     const record = recordOutputs(olds, undefined, isInPlace ? scope.reported : undefined);
     const drift = isLost ? { drift: [...(props.drift ?? []), notInStore] } : {};
-    return { ...result, props: { ...props, ...record, ...drift } };
+    const outputs = { ...props, ...record, ...drift };
+    return { ...result, props: isInPlace ? withoutOutdatedConfirmation(outputs, scope) : outputs };
   }
 
   /** The scope for calls that only read, outside an operation of Pulumi. */
@@ -194,9 +205,11 @@ export class OperationGuard<Inputs extends OwnedResource, Outputs extends Stored
   ): Promise<Result> {
     // The access's Secret has masked its access key ID, which many stores also use as the account's id.
     if (typeof olds?.accountId === "string") this.ctx.log.secrets.forget(olds.accountId);
-    const scope: StoreScope = { ...scopeOf(this.expect(olds, news)), origin };
+    const expectation = this.expect(olds, news);
+    const scope: StoreScope = { ...scopeOf(expectation), origin };
     const record = <T extends object>(outputs: T): T => ({
       ...outputs,
+      ...(expectation.confirms === true && mayLackRecord(scope) && { __isConfirmed: true }),
       ...recordOutputs(olds, news, scope.reported, { hasMoved: leftStore(scope) !== undefined }),
     });
     try {
@@ -259,8 +272,25 @@ function recordOutputs(
     ...(stores.length === 0 ? {} : { __formerStores: secretOutput(stores) }),
     ...(former === undefined || former.length === 0 ? {} : { __formerOwners: former }),
     ...(isCopy ? { __isCopy: true } : {}),
+    ...(olds?.__isConfirmed === true ? { __isConfirmed: true } : {}),
     ...(isTracked ? { __ownersTracked: true } : {}),
   };
+}
+
+/**
+ * False if the driver has found a record on the bucket, or no bucket. The user's confirmation applies to one bucket without
+ * a record. In either of these cases, it would instead apply to whichever bucket gets the name later.
+ */
+function mayLackRecord({ presence, record = "none" }: StoreScope): boolean {
+  return presence !== "missing" && record === "none";
+}
+
+function withoutOutdatedConfirmation<Outputs extends RecordOutputs>(
+  outputs: Outputs,
+  scope: StoreScope,
+): Outputs {
+  if (mayLackRecord(scope)) return outputs;
+  return split(outputs, (name) => name === "__isConfirmed" || name === "__isCopy")[1] as Outputs;
 }
 
 function currentOwner({ driver, objects }: OwnedResource): string {

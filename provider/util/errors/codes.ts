@@ -151,7 +151,7 @@ interface AccessCodes {
   AccountChanged: never;
   /** Warning: the store has an account of an access that the state lacks, as after a restore of either. `pulumi up --refresh` revokes it once no Pod needs it, unless the message asks you to delete it in the store. */
   UntrackedKey: never;
-  /** An account has lost its ownership record, for example because its MinIO policy was overwritten. Replace its key as after a leak. If the key in the state no longer proves that the account is yours, delete the account as the message says, and repeat the command. For a bucket, this is a warning: it was recreated by hand, or its tags were overwritten. Check its objects, and take ownership as the message says. */
+  /** An account has lost its ownership record, for example because its MinIO policy was overwritten. Replace its key as after a leak. If the key in the state no longer proves that the account is yours, delete the account as the message says, and repeat the command. A bucket without its record may be someone else's, so it gets no new access and no risky setting. Check its objects, then [confirm it or give it up](recovery-reference.md#a-bucket-has-lost-its-record). */
   RecordMissing: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. */
   KeyRejected: never;

@@ -10,7 +10,7 @@ import { checkParameters, ownerIn } from "../../core/parameters";
 import { quote } from "../../../common/text";
 import { accountUserName } from "../../core/user-names";
 import type { Calls } from "../../../common/calls/calls";
-import { accountNameOf } from "./account-name";
+import { accountNameOf } from "../../../../provider/contracts/cosi-2020-07/account-name";
 import { bucketParameters, checkBucketFields } from "./bucket-fields";
 import { errorNamesOf } from "./error-names";
 import { accessOf, accessParameters } from "./permissions";

@@ -3,6 +3,7 @@ import { type SettingField, sameSetting } from "../../../../provider/contracts/e
 import { samePolicyOutline } from "../../../../provider/contracts/extension/policy";
 import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
+import { requireRecord } from "../required-record";
 import { RecentValues, SECOND_OPINION_MS, UNTIL_VISIBLE_MS, readUntil } from "../stale-reads";
 import { isRejection, kindOf, reasonOf, rejectionReason } from "../store-error";
 import {
@@ -179,7 +180,11 @@ async function replace(
   if (field === "objectLock" && wanted.objectLock === undefined)
     throw invalid(field, "object lock cannot be disabled");
   const problem = unverifiedProblem(bucket, field, wanted, previous);
-  if (problem !== undefined) throw invalid(field, problem);
+  if (problem !== undefined) {
+    const outcome = `The setting ${field} was not applied, because it can lose, lock or publish objects`;
+    await requireRecord(bucket.backend, bucket.Bucket, bucket.record ?? {}, outcome);
+    throw invalid(field, problem);
+  }
   const rejection = otherOwnerError(bucket, field, wanted, previous);
   if (rejection !== undefined) throw rejection;
   const written = [previous];

@@ -5,6 +5,7 @@ import { risks, settingTable } from "../../../../provider/contracts/extension/se
 import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
+import { lacksRequiredRecord } from "../required-record";
 import { TAG } from "../tags";
 import { type OpenBucket, type StoreSettings, toWireSettings } from "./accessors";
 import { type Rule, sameRules } from "./lifecycle-rules";
@@ -14,22 +15,27 @@ import { type Rule, sameRules } from "./lifecycle-rules";
  * is still the same bucket (DATA-011). A caller that has adopted the bucket expects no owner, and may change it.
  */
 export function unverifiedProblem(
-  { backend, Bucket }: OpenBucket,
+  { backend, Bucket, record = {} }: OpenBucket,
   field: SettingField,
   wanted: StoreSettings,
   stored: StoreSettings,
 ): string | undefined {
-  if (backend.recordsAreOptional !== true || !OwnerGuard.current().isUnverified(Bucket)) return undefined;
+  const mayLackRecord = backend.recordsAreOptional === true;
+  const isUnverified = mayLackRecord
+    ? OwnerGuard.current().isUnverified(Bucket)
+    : lacksRequiredRecord(backend, Bucket, record);
+  if (!isUnverified) return undefined;
   if (field === "policy" && onlyLosesAllow(stored.policy, wanted.policy)) return undefined;
   // Any other policy can lock the bucket's real owner out.
   const changesPolicy = field === "policy" && (wanted.policy !== "" || losesDeny(stored.policy, ""));
   // Only a bucket with a record is ever emptied.
   if (settingTable[field].risk === "purge" || !(changesPolicy || raisesRisk(field, wanted, stored)))
     return undefined;
-  return (
+  const problem =
     "this change can lose, lock or publish objects, and no ownership record shows that the bucket is still the one " +
-    `that was created; to confirm that it is yours, ${adoptByIdAdvice} "${Bucket}"`
-  );
+    "that was created";
+  // Where a record is required, the caller knows how its user confirms a bucket.
+  return mayLackRecord ? `${problem}; to confirm that it is yours, ${adoptByIdAdvice} "${Bucket}"` : problem;
 }
 
 /**

@@ -1,0 +1,179 @@
+import assert from "node:assert/strict";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { rowOf, runStatus } from "../../support/cli/status";
+import { withEnvironment } from "../../support/environment";
+import { assertCode } from "../../support/errors";
+import type { Declaration } from "../../support/sequences/executors/executor";
+import { useSimulatedStack } from "../../support/simulated-stack";
+
+describe("components whose bucket has lost its record, on MinIO and an API server with a simulated engine [DATA-018]", () => {
+  const { driver, store, cluster, secrets, state, up, failingUp } = useSimulatedStack("minio");
+  const namespace = "staging";
+  const confirmed = (bucket = "photos") => ({
+    variables: { ...store().variables, ...cluster().variables, PULUMI_COSI_ACCEPT_BUCKET: bucket },
+  });
+
+  async function loseRecord(Bucket = "photos"): Promise<void> {
+    await s3Client(store().server).deleteBucketTagging({ Bucket });
+    await store().seed(Bucket);
+  }
+
+  /** What the key in a Secret can do. */
+  async function rights(secret: string, bucket = "photos"): Promise<string> {
+    const data = (await secrets()).get(`${namespace}/${secret}`) ?? assert.fail(`No Secret ${secret}`);
+    const key = {
+      accessKeyId: data["AWS_ACCESS_KEY_ID"] ?? data["accessKeyId"] ?? "",
+      secretAccessKey: data["AWS_SECRET_ACCESS_KEY"] ?? data["secretKey"] ?? "",
+    };
+    return (await store().rights(key, bucket)).filter((right) => ["read", "write"].includes(right)).join();
+  }
+
+  async function assertStops(program: readonly Declaration[]): Promise<void> {
+    const [before, accounts] = [await secrets(), await store().accounts()];
+    assertCode(
+      await failingUp(program),
+      "RecordMissing",
+      "may be someone else's",
+      "PULUMI_COSI_ACCEPT_BUCKET=",
+    );
+    assert.deepEqual([await secrets(), await store().accounts()], [before, accounts]);
+  }
+
+  it("stops a wider key of an AppBucket until the bucket is confirmed, which status then accepts", async () => {
+    const photos = (accessMode: string) => [
+      { type: "AppBucket", name: "photos", args: { driver, namespace, bucketName: "photos", accessMode } },
+    ];
+    const status = async () => {
+      const resources = await state();
+      return withEnvironment({ ...store().variables, ...cluster().variables }, () => runStatus(resources));
+    };
+    await up(photos("ro"));
+    await loseRecord();
+    await assertStops(photos("rw"));
+    assert.equal(rowOf(await status(), "photos")["STATUS"], "bucket record missing");
+    await up(photos("rw"), confirmed());
+    assert.equal(await rights("photos"), "read,write");
+    const { code, out } = await status();
+    assert.equal(code, 0, out);
+    assert.match(out, /Bucket photos was confirmed as this stack's/);
+  });
+
+  function claims(claim: string, className: string, rotation?: object): Declaration[] {
+    const declare = (type: string, name: string, args: object) => ({
+      type: `objectstorage.${type}`,
+      name,
+      args,
+    });
+    return [
+      declare("BucketClass", "gold", { driver, deletionPolicy: "Retain" }),
+      ...["ro", "rw"].map((accessMode) =>
+        declare("BucketAccessClass", accessMode, {
+          driver,
+          authenticationType: "Key",
+          parameters: { accessMode },
+        }),
+      ),
+      ...["photos", "videos"].map((name) =>
+        declare("BucketClaim", name, {
+          namespace,
+          bucketClass: { $resource: "gold" },
+          protocols: ["S3"],
+          bucketName: name,
+        }),
+      ),
+      declare("BucketAccess", "app", {
+        namespace,
+        bucketClaim: { $resource: claim },
+        bucketAccessClass: { $resource: className },
+        credentialsSecretName: "app",
+        extraKeys: ["aws-environment"],
+        rotation,
+      }),
+    ];
+  }
+
+  it("replaces a BucketAccess object only if its next key gains nothing on that bucket", async () => {
+    await up(claims("photos", "rw", { trigger: 1 }));
+    await loseRecord();
+    assertCode(await up(claims("photos", "rw", { trigger: 2 })), "RecordMissing", "keys can open it");
+    await up(claims("photos", "ro"));
+    await assertStops(claims("photos", "rw"));
+    assert.equal(await rights("app"), "read");
+
+    await up(claims("videos", "rw"));
+    await assertStops(claims("photos", "ro"));
+    await up(claims("photos", "rw"), confirmed());
+    assert.equal(await rights("app"), "read,write");
+  });
+
+  it("stops a new expiry of an ObjectBucketClaim, and rotates its key", async () => {
+    const claim = (trigger: number, settings?: object) => [
+      {
+        type: "objectbucket.StorageClass",
+        name: "gold",
+        args: { driver, allowedAdditionalConfig: ["bucketLifecycle"] },
+      },
+      {
+        type: "objectbucket.ObjectBucketClaim",
+        name: "photos",
+        args: {
+          namespace,
+          storageClass: { $resource: "gold" },
+          bucketName: "photos",
+          rotation: { trigger },
+          settings,
+        },
+      },
+    ];
+    const expiry = { lifecycleRules: [{ id: "old", expirationDays: 1 }] };
+    await up(claim(1));
+    await loseRecord();
+    assertCode(await up(claim(2)), "RecordMissing", "keys can open it");
+    await assertStops(claim(2, expiry));
+    assert.equal((await store().view("photos")).documents.lifecycle, undefined);
+    await up(claim(2, expiry), confirmed());
+    assert.match((await store().view("photos")).documents.lifecycle ?? "", /<Days>1</);
+    assert.equal(await rights("photos"), "read,write");
+  });
+
+  it("replaces a BucketAccessRequest of July 2020 only with a narrower one", async () => {
+    const declare = (type: string, name: string, args: object) => ({
+      type: `cosi20200708.${type}`,
+      name,
+      args,
+    });
+    const july = { driver: { $resource: "july" }, protocol: "s3" };
+    const program = (className: string) => [
+      {
+        type: "Driver",
+        name: "july",
+        args: {
+          command: ["cosi-driver-s3"],
+          contract: "cosi-2020-07",
+          driverName: "staging-other/s3.pulumi-cosi.dev",
+        },
+      },
+      declare("BucketClass", "gold", { ...july, additionalPermittedNamespaces: [] }),
+      ...["ro", "rw"].map((accessMode) =>
+        declare("BucketAccessClass", accessMode, { ...july, parameters: { accessMode } }),
+      ),
+      declare("BucketRequest", "photos", { namespace, bucketClass: { $resource: "gold" }, protocol: "s3" }),
+      declare("BucketAccessRequest", "app", {
+        namespace,
+        bucketRequest: { $resource: "photos" },
+        bucketAccessClass: { $resource: className },
+        accessSecretName: "app",
+      }),
+    ];
+    await up(program("rw"));
+    const [bucket = ""] = await store().buckets();
+    await loseRecord(bucket);
+    await up(program("ro"));
+    await assertStops(program("rw"));
+    assert.equal(await rights("app", bucket), "read");
+    await up(program("ro"), confirmed(bucket));
+    await up(program("rw"));
+    assert.equal(await rights("app", bucket), "read,write");
+    await up([]);
+  });
+});
