@@ -133,7 +133,9 @@ function planReplacement(
     record.expect({ replaced: { ...replacedAccount(ctx, olds), firstName: firstNameOf(olds) } });
     return { changes: true, replaces, deleteBeforeReplace: false };
   }
-  ctx.accesses.replaceObject(olds.objects?.access.uid, record);
+  // Each of these objects can own a Secret, whose delete must wait for the precondition too.
+  for (const object of [olds.objects?.access, olds.objects?.account])
+    ctx.accesses.replaceObject(object?.uid, record);
   const precondition = async () => {
     await requireReplaceable(ctx, olds, news);
     if (releasesKey && !containsUnknown(news.existingAccount))

@@ -142,8 +142,8 @@ export function createProvider(ctx: RunContext) {
     check(olds, { programPolicy, programGrant, ...given }, failures) {
       rejectModeChange(olds, "direct");
       ctx.records.declareClaim(given, olds, programPolicy);
-      if (programGrant !== undefined && olds.name !== undefined)
-        ctx.declaredGrants.set(pathOf({ ...olds, name: olds.name }), withoutNulls(programGrant));
+      if (programGrant !== undefined && "name" in olds)
+        ctx.declaredGrants.set(pathOf(olds), withoutNulls(programGrant));
       const news = keepNamed(olds, given);
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;

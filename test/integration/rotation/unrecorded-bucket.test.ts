@@ -22,8 +22,8 @@ describe("components whose bucket has lost its record, on MinIO and an API serve
   async function rights(secret: string, bucket = "photos"): Promise<string> {
     const data = (await secrets()).get(`${namespace}/${secret}`) ?? assert.fail(`No Secret ${secret}`);
     const key = {
-      accessKeyId: data["AWS_ACCESS_KEY_ID"] ?? data["accessKeyId"] ?? "",
-      secretAccessKey: data["AWS_SECRET_ACCESS_KEY"] ?? data["secretKey"] ?? "",
+      accessKeyId: data["AWS_ACCESS_KEY_ID"] ?? data["accessKeyID"] ?? "",
+      secretAccessKey: data["AWS_SECRET_ACCESS_KEY"] ?? data["accessSecretKey"] ?? "",
     };
     return (await store().rights(key, bucket)).filter((right) => ["read", "write"].includes(right)).join();
   }

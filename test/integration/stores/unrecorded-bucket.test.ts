@@ -62,7 +62,7 @@ for (const name of STORE_NAMES) {
       await run("succeeded", first);
       return {
         up: run.bind(undefined, "succeeded"),
-        async stops(program: readonly Declaration[], more?: Partial<Invocation>) {
+        stops: async (program: readonly Declaration[], more?: Partial<Invocation>) => {
           const users = await administratorOf(store).users();
           const output = await run("failed", program, more);
           assertCode(
@@ -75,7 +75,7 @@ for (const name of STORE_NAMES) {
           assert.deepEqual(await administratorOf(store).users(), users);
           return output;
         },
-        async key(of: string) {
+        key: async (of: string) => {
           const { outputs } =
             (await stack.state()).find(({ urn }) => urn.endsWith(`::${of}`)) ?? assert.fail(of);
           return { ...keyOf(outputs), accountId: String(outputs["accountId"]) };
@@ -162,7 +162,9 @@ for (const name of STORE_NAMES) {
         .getBucketLifecycleConfiguration({ Bucket })
         .then(
           ({ Rules }) => Rules?.[0]?.Expiration?.Days,
-          (error: unknown) => void assert.equal((error as Error).name, "NoSuchLifecycleConfiguration"),
+          (error: unknown) => {
+            assert.equal((error as Error).name, "NoSuchLifecycleConfiguration");
+          },
         );
     const expiring = (expirationDays: number) => ({ lifecycleRules: [{ id: "old", expirationDays }] });
 

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { gainsRightsOn } from "../../../provider/resources/gained-rights";
 import { unknownValue } from "../../../provider/util/values";
 import { alwaysOkDriver } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
@@ -121,5 +122,44 @@ describe("the warning about gained rights", () => {
       ...bucket,
     });
     assert.match(await july({ policyActions: { allow: ["s3:GetObject"] } }, {}), /policyActions/);
+  });
+});
+
+describe("the rights of a key on one bucket [DATA-018]", () => {
+  const first = (parameters = {}, more = {}) => ({ bucketId: "photos", parameters, ...more });
+  const additional = (accessMode?: string, parameters = {}) => ({
+    bucketId: "other",
+    parameters,
+    additionalBuckets: [{ bucketId: "photos", ...(accessMode && { accessMode }) }],
+  });
+  const actions = (allow: string[], deny: string[] = []) => first({}, { policyActions: { allow, deny } });
+
+  for (const [change, wide, narrow] of [
+    ["mode", first(), first({ accessMode: "ro" })],
+    ["prefix", first({ prefix: "a/" }), first({ prefix: "a/b/" })],
+    ["right to delete", first(), first({ allowDelete: "false" })],
+    ["mode of an additional bucket", additional(), additional("wo")],
+    ["mode, which an additional bucket inherits", additional(), additional(undefined, { accessMode: "ro" })],
+    ["position in the list", additional("rw", { accessMode: "ro" }), first({ accessMode: "ro" })],
+    ["list of allowed actions", actions(["read", "write"]), actions(["read"])],
+    ["list of denied actions", actions(["*"]), actions(["*"], ["write"])],
+    ["use of policy actions", first(), actions(["read"])],
+  ] as const) {
+    it(`grow in only one direction with another ${change}`, () => {
+      assert.deepEqual(
+        [
+          gainsRightsOn("photos", narrow, wide),
+          gainsRightsOn("photos", wide, narrow),
+          gainsRightsOn("photos", wide, wide),
+        ],
+        [true, false, false],
+      );
+    });
+  }
+
+  it("grow on a bucket that the key did not have, and if the new rights are unknown", () => {
+    assert.ok(gainsRightsOn("photos", { bucketId: "other" }, additional("ro")));
+    assert.ok(gainsRightsOn("photos", first(), first({ accessMode: unknownValue })));
+    assert.ok(gainsRightsOn("photos", first({ accessMode: "ro" }), actions(["write"])));
   });
 });
