@@ -4,7 +4,7 @@ import * as texts from "../../../provider/contracts/driver-texts";
 describe("the texts that the provider looks for in a driver's error", () => {
   it("are those that released drivers send", () => {
     assert.deepEqual(
-      { ...texts },
+      Object.fromEntries(Object.entries(texts).filter(([, text]) => typeof text !== "function")),
       {
         attemptPrefix: "cannot ",
         adviceSeparator: "; ",

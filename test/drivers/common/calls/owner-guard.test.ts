@@ -4,6 +4,7 @@ import {
   OtherOwnerError,
   OwnerGuard,
   UnrecordedAccountError,
+  UnrecordedBucketError,
 } from "../../../../drivers/common/calls/owner-guard";
 import type { ExpectedOwners, OwnedKind } from "../../../../provider/contracts/metadata";
 
@@ -156,6 +157,23 @@ describe("the guard of a call", () => {
     const before = guard.hasSeenBucket;
     guard.note("bucket", "photos", undefined);
     assert.deepEqual([before, guard.hasSeenBucket], [false, true]);
+  });
+
+  it("requires the record of only those buckets that the caller lists", () => {
+    const guards = [
+      guardOf({ requiresRecord: ["photos"] }),
+      guardOf({ requiresRecord: ["logs"] }),
+      guardOf(),
+      ofSidecar(),
+    ];
+    assert.deepEqual(
+      guards.map((guard) => guard.requiresRecord("photos")),
+      [true, false, false, false],
+    );
+  });
+
+  it("rejects a bucket without a record with a code that is not retried", () => {
+    assert.equal(new UnrecordedBucketError("photos", "Nothing was changed").kind, "failed-precondition");
   });
 
   it("rejects an account without a record with a code that is not retried", () => {

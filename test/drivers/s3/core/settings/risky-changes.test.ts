@@ -35,6 +35,7 @@ function ruleChange(before: readonly Partial<Rule>[], after: readonly Partial<Ru
 }
 const days = (Days: number) => ({ Expiration: { Days } });
 const onDate = { Expiration: { Date: new Date("2030-01-01") } };
+const withMarkers = { Expiration: { Days: 7, ExpiredObjectDeleteMarker: true } };
 const oldVersions = { NoncurrentVersionExpiration: { NoncurrentDays: 1 } };
 const uploads = { ID: "uploads", AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 } };
 const expiry = ruleChange([], [days(7)]);
@@ -49,6 +50,7 @@ function inCall<T>(changes: Partial<ExpectedOwners>, call: () => T): T {
   return guard.run(call);
 }
 const created = { buckets: ["photos"] };
+const requiring = { ...created, requiresRecord: ["photos"] };
 const protecting = { stackOwners: ["us"] };
 const theirs = fakeBucket(false, { [TAG.owner]: "them" });
 
@@ -84,6 +86,12 @@ describe("a change to the settings of a bucket that may not be the caller's [DAT
     ],
     ["a later expiry", ruleChange([days(7), uploads], [days(8)]), false, false],
     ["an unchanged expiry of old versions", ruleChange([oldVersions], [oldVersions, uploads]), false, false],
+    [
+      "an unchanged expiry that also removes delete markers",
+      ruleChange([withMarkers], [withMarkers, uploads]),
+      false,
+      false,
+    ],
     ["a disabled expiry", ruleChange([], [{ ...days(7), Status: "Disabled" }]), false, false],
     ["a removed expiry", ruleChange([days(7)], []), false, false],
   ];
@@ -92,6 +100,8 @@ describe("a change to the settings of a bucket that may not be the caller's [DAT
     it(`${verb(withoutRecord)} ${title} without a record, and ${verb(ofOtherOwner)} it for another owner`, () => {
       const problem = inCall(created, () => unverifiedProblem(fakeBucket(true), ...change));
       assert.equal(problem !== undefined, withoutRecord);
+      const required = inCall(requiring, () => unverifiedProblem(fakeBucket(false), ...change));
+      assert.equal(required !== undefined, withoutRecord);
       const error = inCall(protecting, () => otherOwnerError(theirs, ...change));
       assert.equal(error?.kind, ofOtherOwner ? "already-exists" : undefined);
     });
@@ -104,6 +114,14 @@ describe("a change to the settings of a bucket that may not be the caller's [DAT
     );
     const problem = inCall(created, () => unverifiedProblem(fakeBucket(true), ...expiry));
     assert.match(problem ?? "", /adopt it with existingBucketId "photos"$/);
+  });
+
+  it("needs a record in a store that always keeps one only if the caller requires it", () => {
+    const problemOf = (expected: Partial<ExpectedOwners>, record: Tags) =>
+      inCall(expected, () => unverifiedProblem(fakeBucket(false, record), ...expiry));
+    assert.equal(problemOf(created, {}), undefined);
+    assert.equal(problemOf(requiring, { [TAG.driver]: "s3" }), undefined);
+    assert.match(problemOf(requiring, {}) ?? "", /that was created$/);
   });
 
   it("is allowed for the stack's own bucket, for one without an owner, and without protection", () => {
