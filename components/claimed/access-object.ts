@@ -133,7 +133,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
 }
 
 /**
- * OS1-026.
+ * OS1-026: the access and its claim must be in the same namespace.
  *
  * @param term The model's term for a claim.
  */

@@ -46,7 +46,7 @@ function requireContract(resourceType: string, contractName: unknown): void {
   if (problem !== undefined) throw new ProblemError(`driver ${problem}`);
 }
 
-/** OS1-009, DEP-007. */
+/** OS1-009, DEP-007: a driver's name has 1 to 63 characters, in the form of a domain name. */
 export function validDriverName(name: string): string {
   if (isDriverName(name)) return name;
   throw new ProblemError(

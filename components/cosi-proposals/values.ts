@@ -21,7 +21,7 @@ export function validProtocol(argument: string, value: unknown): ApiProtocol {
   throw invalidValue(argument, value, `one of ${quoted(apiProtocols)}${hint}`);
 }
 
-/** K02-053, K07-038. */
+/** K02-053, K07-038: the policy is `Retain` or `Delete`, and `Retain` by default. */
 export function validReleasePolicy(argument: string, value: unknown): ReleasePolicy {
   return oneOf(argument, value ?? "Retain", ["Retain", "Delete"]);
 }

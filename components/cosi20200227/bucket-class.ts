@@ -209,7 +209,10 @@ interface Classification {
   readonly secretRef: SecretReferenceArgs | undefined;
 }
 
-/** K02-050, K02-055, K02-057, K02-060 to K02-063. */
+/**
+ * K02-050, K02-055, K02-057, K02-060 to K02-063: `bucketIdentifier` and `secretRef` decide whether a class is for new,
+ * existing or static buckets.
+ */
 function classify(args: BucketClassArgs): Classification {
   const identifier = plainIdentifier(args.bucketIdentifier);
   const secretRef = hasSecretRef(args.secretRef) ? args.secretRef : undefined;

@@ -169,7 +169,7 @@ export class Bucket extends ComponentResource {
     const provisioner = driver === undefined ? undefined : nameOfDriver(scope, driver, driverRules);
     this.namespace = namespaceArgument(scope, args);
     this.requestProtocol = validArgument(scope, args, "requestProtocol", validProtocol);
-    // K02-022
+    // K02-022: the prefix is used as written, so it may contain capital letters.
     const prefix = validateInput<unknown, string>(scope, args.bucketPrefix, (value) =>
       validPrefix(value, /^[A-Za-z0-9][A-Za-z0-9.-]*$/, 'letters, digits, "." and "-"'),
     );

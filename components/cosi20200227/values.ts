@@ -36,12 +36,12 @@ export function validProtocolList(argument: string, value: unknown): string[] {
   throw invalidValue(argument, value, 'a list of at least one name, such as "s3", "gcs" or "azureBlob"');
 }
 
-/** K02-056, K02-058. */
+/** K02-056, K02-058: `bucketIdentifier` and `parameters` map strings to strings. */
 export function validStringMap(argument: string, value: unknown): Record<string, string> {
   return validParameterMap(argument, value, { contract: "cosi-2020-02" });
 }
 
-/** K02-026. */
+/** K02-026: the time to wait for a Secret's name to become free must be positive. */
 export function validSeconds(argument: string, value: unknown): number {
   if (typeof value === "number" && Number.isFinite(value) && value > 0) return value;
   throw invalidValue(argument, value, "a number of seconds above 0");
@@ -113,7 +113,7 @@ export interface IdentifiedClass {
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-/** K02-056. */
+/** K02-056: the keys are the field names of a protocol, and an existing bucket needs its name among them. */
 export function validIdentifier({
   value,
   bucketCase,

@@ -31,7 +31,7 @@ export interface AccessedBucket {
   readonly bucket?: DriverBucket;
 }
 
-/** K07-065. */
+/** K07-065: the request names its Bucket either directly or through a BucketRequest. */
 export function accessedBucket(scope: Scope, args: AccessedBucketArgs): AccessedBucket {
   exactlyOne(args, "bucketRequest", "bucketInstance");
   if (args.bucketRequest === undefined) {

@@ -345,7 +345,7 @@ type Recipient =
   | { readonly accessSecretName: pulumi.Output<string> }
   | { readonly serviceAccountName: pulumi.Output<string> };
 
-/** K07-062. */
+/** K07-062: the access goes to either a Secret or a ServiceAccount, never to both. */
 function recipientOf(scope: Scope, args: BucketAccessRequestArgs): Recipient {
   const argument = exactlyOne(args, "accessSecretName", "serviceAccountName");
   const name = validArgument(scope, args, argument, validObjectName);
@@ -372,7 +372,7 @@ function nameOf({ namespace, requestName }: BucketRequest): Omit<ObjectOutputs, 
   return { namespace, name: direct(requestName) };
 }
 
-/** K07-061. */
+/** K07-061: the request must be in the namespace of its BucketRequest. */
 function requireSameNamespace(namespace: string, ofBucket: string | undefined): void {
   if (ofBucket === undefined || namespace === ofBucket) return;
   throw new ProblemError(

@@ -30,14 +30,14 @@ export function validAccessMode(argument: string, value: unknown): AnonymousAcce
   throw invalidValue(argument, value, `one of ${quoted(accessModeNames)}`);
 }
 
-/** K07-052. */
+/** K07-052: `isDefaultBucketClass` is a boolean, and false by default. */
 export function isDefaultClass(value: unknown): boolean {
   if (value === undefined || value === null) return false;
   if (typeof value === "boolean") return value;
   throw invalidValue("isDefaultBucketClass", value, "true or false");
 }
 
-/** K07-044. */
+/** K07-044: each permitted namespace has a name, and optionally a UID. */
 export function validNamespaces(argument: string, value: unknown): PermittedNamespace[] {
   if (!Array.isArray(value)) throw invalidValue(argument, value, "a list of { name, uid? }");
   return value.map((entry: unknown, index) => validPermittedNamespace(`${argument}[${index}]`, entry));
@@ -52,7 +52,7 @@ function validPermittedNamespace(argument: string, entry: unknown): PermittedNam
   throw invalidValue(`${argument}.uid`, uid, "the UID of the namespace, or remove it");
 }
 
-/** K07-022 to K07-024. */
+/** K07-022 to K07-024: a prefix that would give an invalid bucket name is rejected, never changed. */
 export function validBucketPrefix(prefix: string | undefined, protocol: ApiProtocol): string {
   return protocol === "azureBlob"
     ? validPrefix(prefix, /^[a-z0-9][a-z0-9-]*$/, 'lower-case letters, digits and "-"')

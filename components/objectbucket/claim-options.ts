@@ -72,7 +72,7 @@ export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions {
   };
 }
 
-/** OBC-025. */
+/** OBC-025: the provider sets `objectBucketName`, so the program's value only causes this warning. */
 const ignoredName = "objectBucketName is ignored. It is set when the ObjectBucket is created.";
 
 export function validateValues(args: ObjectBucketClaimArgs): void {

@@ -201,7 +201,10 @@ const policyChanges: Readonly<Record<ReclaimPolicy, string>> = {
 
 const operatorNamespaceDefault = "rook-ceph";
 
-/** OBC-035, OBC-036. */
+/**
+ * OBC-035, OBC-036: the provisioner defaults to the operator's name in controller mode, and derives from the driver's
+ * name otherwise.
+ */
 function resolveProvisioner(scope: NamedComponent, args: StorageClassArgs): pulumi.Output<string> {
   const { driver, provisioner, operatorNamespace, allowOperatorProvisioner = false } = args;
   const allowOperator = driver === undefined || allowOperatorProvisioner;

@@ -9,7 +9,7 @@ import {
 import { readList } from "../../provider/util/values";
 import { invalidValue, oneOf, ProblemError, validParameterMap } from "../kubernetes/validation";
 
-/** OBC-030, OBC-032. */
+/** OBC-030, OBC-032: the policy is `Retain` or `Delete`, and `Retain` by default. */
 export function validReclaimPolicy(value: unknown): ReclaimPolicy {
   return oneOf("reclaimPolicy", value ?? "Retain", reclaimPolicies);
 }
@@ -32,7 +32,7 @@ export function validAllowedConfig(value: unknown): string[] {
   throw invalidValue("allowedAdditionalConfig", value, 'a list of keys, such as ["maxSize", "bucketPolicy"]');
 }
 
-/** OBC-035, OBC-036. */
+/** OBC-035, OBC-036: direct mode rejects an operator's provisioner, because both would serve the same claim. */
 export function validProvisioner(value: unknown, allowOperator: boolean): string {
   if (typeof value !== "string" || value === "") {
     throw invalidValue("provisioner", value, 'a name such as "cosi.objectbucket.io/store"');

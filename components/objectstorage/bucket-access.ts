@@ -411,7 +411,7 @@ function directAccess(
   });
 }
 
-/** OS1-028. */
+/** OS1-028: the authentication type `IAM` needs a ServiceAccount. */
 function requireServiceAccount(
   authenticationType: string,
   serviceAccountName: string | undefined,

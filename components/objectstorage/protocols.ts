@@ -5,7 +5,7 @@ import { normalised, ProblemError, quoted, type Normalised } from "../kubernetes
 /** The API's constant is `GCP`, although its documentation uses GCS. */
 const protocols: readonly string[] = ["S3", "Azure", "GCP"];
 
-/** OS1-017. */
+/** OS1-017: a claim needs at least one protocol, and its spelling is corrected with a warning. */
 export function claimProtocols(texts: unknown): Normalised<string[]> {
   // An untyped program can pass a single protocol or none.
   if (!Array.isArray(texts) || texts.length === 0) {

@@ -88,7 +88,8 @@ export interface BucketStore {
   adopt(name: string, record: Tags): Promise<void>;
   delete(name: string): Promise<void>;
   /**
-   * The buckets of this driver that had the name and still exist. Call it once the name leads to none of its buckets.
+   * The buckets of this driver that had the name and still exist. Call this only after a lookup by name finds no
+   * bucket of this driver.
    * Absent if a bucket cannot outlive its name or its record.
    */
   readonly remnantsOf?: ((name: string) => Promise<Remnant[]>) | undefined;

@@ -178,7 +178,7 @@ function accountIdOf(account: Values): string | undefined {
 /** A usable credential has at least one of these fields. */
 const secretFields: readonly string[] = ["secretKey", "stsToken", "privateKey", "accountKey", "sasToken"];
 
-/** GRPC-048 */
+/** GRPC-048: a grant that returns no credentials is an error. */
 function missingCredentials(values: Values): string | undefined {
   if (secretFields.some((field) => (values[field] ?? "") !== "")) return undefined;
   return "the driver returned OK without credentials";

@@ -165,7 +165,7 @@ export function bindingProvider<Own extends object>(
         ...keepResource(olds, news),
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
         claim: keepUid(olds.claim, news.claim),
-        // OS1-011, DEP-092.
+        // OS1-011, DEP-092: an existing bucket keeps the copy of its class that was taken at its creation.
         bucketClass: classSnapshot(kept, news),
         bucketFields: kept.bucketFields ?? news.bucketFields ?? null,
       });

@@ -207,7 +207,7 @@ async function write(
   return outputsOf({ ...inputs, drift: [] });
 }
 
-/** K02-071. */
+/** K02-071: the Bucket and its BucketContent refer to each other first, and only then become `Bound`. */
 async function bind(client: KubernetesClient, kinds: Kinds, inputs: BindingInputs): Promise<void> {
   const { bucket, content: name } = inputs;
   const found = await getRequired(client, kinds.bucket, bucket);

@@ -109,7 +109,7 @@ function requireKnownVersion(
   );
 }
 
-/** K02-062. */
+/** K02-062: a static class calls no driver, even if it names one. */
 export function staticWarning(provisioner: string): string {
   return `has bucketIdentifier and secretRef, so its buckets are static: the provisioner ${JSON.stringify(provisioner)} is not called`;
 }

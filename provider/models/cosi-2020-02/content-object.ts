@@ -62,7 +62,7 @@ export async function writeContent(
   if (existed) requireOwn(kinds, bucket, found);
 }
 
-/** K02-038. */
+/** K02-038: a BucketContent belongs to a Bucket only if it has that Bucket's UID. */
 export function requireOwn(kinds: Kinds, bucket: ObjectIdentity, found: KubernetesObject): ContentRecord {
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;

@@ -50,7 +50,7 @@ export function classNameOf({ bucketClass, bucketClassName }: ContentInputs): st
   return bucketClass?.name ?? bucketClassName ?? "";
 }
 
-/** K02-031. */
+/** K02-031: the name ends with the Bucket's UID, so that an interrupted update finds the object again. */
 export function contentNameOf(className: string, { uid }: { readonly uid: string }): string {
   return `${className}-${uid}`;
 }

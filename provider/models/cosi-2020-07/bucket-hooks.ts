@@ -277,7 +277,7 @@ export class RequestedBucketHooks implements BucketHooks {
     return { backend: target.mayExist, annotations: cleared };
   }
 
-  /** K07-039. */
+  /** K07-039: without the Bucket object, other stacks' bindings are unknown, so the data is kept. */
   #planMissing({ facts, driverName, name, bucketId }: BucketToDelete): DeletePlan {
     if (deletesData(facts)) {
       this.ctx.log.warn(

@@ -165,7 +165,10 @@ function replaceable(claim: ClaimInputs): ReplaceableClaim {
   return { kind: objectBucketClaimKind.kind, kubernetes, namespace, name, resource, bucketClass, spec };
 }
 
-/** OBC-020, OBC-022, OBC-052, OBC-054. */
+/**
+ * OBC-020, OBC-022, OBC-052, OBC-054: an explicit `bucketName` wins. Otherwise the name derives from the claim, so
+ * that a retry gets the same one.
+ */
 export function newBucketName(inputs: ClaimInputs, uid: string): string {
   const { bucketName, generateBucketName, naming } = inputs;
   if (typeof bucketName === "string" && bucketName !== "") return bucketName;
@@ -174,7 +177,7 @@ export function newBucketName(inputs: ClaimInputs, uid: string): string {
     : generatedBucketName(generateBucketName ?? "", uid);
 }
 
-/** OBC-040. */
+/** OBC-040: a class outside the program is read when the claim is created, and must exist. */
 async function lookUpClass(
   ctx: RunContext,
   client: KubernetesClient,

@@ -49,7 +49,7 @@ export function claimProblems(
   return problems.filter((problem) => problem !== undefined);
 }
 
-/** OBC-037. */
+/** OBC-037: the class must name exactly the provisioner that the claim's driver serves. */
 export function otherProvisionerProblem(
   claim: Pick<ClaimInputs, "provisioner">,
   { name, provisioner }: StorageClassCopy,
@@ -68,7 +68,7 @@ function classProblem(claim: NewClaim, { name, parameters }: ClaimClass): ClaimP
   if (store !== undefined)
     return { input: "storageClassName", text: `names StorageClass ${name}, whose ${store}` };
   if (!brownfield || brownfieldBucketOf(parameters) !== undefined) return undefined;
-  // OBC-069.
+  // OBC-069: a claim with `brownfield: true` needs a class that names a bucket.
   return {
     input: "brownfield",
     text:

@@ -392,7 +392,7 @@ function logWarnings(
   if (inputs.adopt && olds.name !== undefined && metadataChanged(olds, inputs)) {
     warnUnwrittenMetadata(ctx, { namespace, name });
   }
-  // OBC-023.
+  // OBC-023: if the class names the bucket, the claim's own names are ignored, with one warning.
   if (isIgnored && given.length > 0 && !sameValue(given, before)) {
     ctx.log.warn(
       objectBucketClaimKind.kind,
@@ -429,12 +429,12 @@ function asksForSameBucket({ bucket, isExisting }: ClaimId, olds: ClaimOutputs, 
   return olds.storageClassName === news.storageClassName && (isExisting || news.bucketName === bucket);
 }
 
-/** OBC-080. */
+/** OBC-080: values are compared by their meaning, so reformatting one changes nothing. */
 function configChanged(olds: ClaimOutputs, news: ClaimInputs): boolean {
   return !containsUnknown(news.additionalConfig) && !sameConfig(olds.additionalConfig, news.additionalConfig);
 }
 
-/** OBC-076. */
+/** OBC-076: COSI cannot update a bucket, so a changed `additionalConfig` needs the user's decision. */
 function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
   const what = `${describe(objectBucketClaimKind, claim)}: additionalConfig was changed`;
   if (isExisting) {
@@ -446,7 +446,7 @@ function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
   );
 }
 
-/** OBC-092. */
+/** OBC-092: a claim that was deleted with kubectl keeps its bucket, and stops the update until the user decides. */
 function rejectTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject): void {
   if (metadata.deletionTimestamp === undefined) return;
   const what = describe(objectBucketClaimKind, inputs);

@@ -133,7 +133,7 @@ export function operatorProvisionerProblem(provisioner: string): string | undefi
 /** The provisioners in Rook's 2019 design document. */
 const designProvisioners: readonly string[] = ["ceph.rook.io/object", "ceph.rook.io/object-provisioner"];
 
-/** OBC-035. */
+/** OBC-035: the names from Rook's design document are accepted, but no operator serves them. */
 export function provisionerWarning(provisioner: string): string | undefined {
   if (!designProvisioners.includes(provisioner)) return undefined;
   return (

@@ -5,7 +5,7 @@ export const descriptor: ModelDescriptor = {
   folder: "objectbucket",
   storedName: "objectbucket.io/v1alpha1",
   group: "objectbucket.io",
-  // OBC-035, OBC-036
+  // OBC-035, OBC-036: the provisioners of direct mode, Rook and NooBaa.
   provisioners: /objectbucket\.io\/|ceph\.rook\.io\/(bucket|object(-provisioner)?)$|(^|\.)noobaa\.io\/obc$/,
   components: {
     StorageClass: { role: "class" },

@@ -52,7 +52,7 @@ export function accountNameOf({ namespace, name, uid }: ClaimName & { readonly u
 /** Set on all four objects. Its value may be truncated, so use it only for listing. */
 export const provisionerLabel = "bucket-provisioner";
 
-/** OBC-053. */
+/** OBC-053: a bucket's name must follow the naming rules of S3. */
 export function bucketNameProblem(name: string): string | undefined {
   return s3NameProblem(name);
 }

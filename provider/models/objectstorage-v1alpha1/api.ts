@@ -22,7 +22,7 @@ export const api: ClaimedApi = {
   grantWarnings: bucketNameWarnings,
 };
 
-/** OS1-040. */
+/** OS1-040: S3 clients need the bucket's ID, so warn if the Bucket object has another name. */
 function bucketNameWarnings({ bucket, bucketInfoName }: AccessObjects, bucketId: string): string[] {
   if (bucketId === bucket.name || bucketInfoName === "id") return [];
   return [

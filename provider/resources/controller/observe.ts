@@ -56,7 +56,7 @@ export class Observer implements Operation {
     return { object, generated, bucket, source };
   }
 
-  /** OS1-083, OBC-109. */
+  /** OS1-083, OBC-109: waits until the controller reports the object as ready, and has written its Secret. */
   async untilReady(
     written: KubernetesObject,
     state: ControlledOutputs,
@@ -147,7 +147,7 @@ export class Observer implements Operation {
     throw new CosiError("ControllerTimeout", this.ctx.log.secrets.apply(lines.join("\n")));
   }
 
-  /** OS1-085, OBC-110. */
+  /** OS1-085, OBC-110: explains a timeout with the object's status, its class and its Events. */
   async #diagnose(known: KubernetesObject): Promise<string[]> {
     const { client, model } = this;
     const object = (await client.get(model.kind, known.metadata)) ?? known;

@@ -25,7 +25,7 @@ export class OwnershipKeys {
     private readonly driver: string,
   ) {}
 
-  /** The bucket that has this global alias. Undefined also if the caller owns a bucket of this name, and it is another. */
+  /** The bucket that has this global alias. Returns undefined if the alias now points to a bucket other than the caller's. */
   async locate(name: string): Promise<GarageBucket | undefined> {
     const bucket = await unlessGone(this.api.bucket(name));
     if (bucket === undefined || (await this.#explainMismatch(name, bucket)) !== undefined) return undefined;
