@@ -338,7 +338,7 @@ describe("the administrator of the PostgreSQL driver", function () {
       assert.match(details, /does not use TLS.*PGSSLMODE=disable/);
     });
 
-    it("encrypts without verifying the certificate if configured to", async () => {
+    it("connects with sslMode require, although it cannot verify the certificate", async () => {
       const { client } = await fixture.startDriver({ ...env, PGSSLMODE: "require" });
       await client.create("encrypted");
     });

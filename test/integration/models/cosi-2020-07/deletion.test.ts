@@ -203,7 +203,7 @@ describe("deletion of a shared Bucket (COSI proposal of 2020-07-08)", function (
     assert.equal(await bucketObject(created.bucketName), undefined);
   });
 
-  it("leaves a Retain Bucket Released when two stacks are destroyed in either order or concurrently", async () => {
+  it("leaves a Retain Bucket Released when two stacks are destroyed concurrently", async () => {
     const { created, own, joined, guest } = await share("Retain");
     await Promise.all([mine.deleteBindingAndSecrets(own), theirs.deleteBindingAndSecrets(guest)]);
     await Promise.all([
