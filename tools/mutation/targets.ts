@@ -20,7 +20,12 @@ export const targets: readonly Target[] = [
   guard("provider/keys/holders.ts"),
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
+  guard("provider/contracts/extension/policy-document.ts"),
+  guard("provider/contracts/extension/policy.ts"),
+  guard("provider/contracts/extension/public-statement.ts"),
+  guard("drivers/common/calls/owner-guard.ts"),
   guard("drivers/common/calls/store-guard.ts"),
+  guard("drivers/s3/core/settings/risky-changes.ts"),
 ];
 
 export function testsOf({ file, moreTests = [] }: Target): string[] {

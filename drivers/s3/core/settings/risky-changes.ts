@@ -50,7 +50,10 @@ export function otherOwnerError(
 ): DriverError | undefined {
   const { [TAG.owner]: owner, [TAG.origin]: origin } = record;
   const { risk } = settingTable[field];
+  // Equivalent mutant: `owner === undefined` to `false`, because `protects` is false without an owner.
   if (owner === undefined || !OwnerGuard.current().protects(owner)) return undefined;
+  // Equivalent mutant: `risk === "none"` to `false`, because `raisesRisk` is false for such a setting.
+  // Equivalent mutant: `"none"` to `""`, because it has the same effect.
   if (risk === "none" || risk === "overwrite" || !raisesRisk(field, wanted, stored)) return undefined;
   return new DriverError(
     "already-exists",
