@@ -1,29 +1,44 @@
 // Tells the user how to delete an object that has this package's finalizers, on which a plain `kubectl delete` hangs.
+import type { KubernetesClient } from "./client";
 import { hasFinalizer, type KubernetesKind, type KubernetesObject } from "./object";
-
-/** Matches the finalizers of all API models. */
-const modelFinalizer = /^(cosi\.objectstorage\.k8s\.io|objectbucket\.io|cosi\.io|deployment\.pulumi-cosi)\//;
+import { usageOfData, userKinds, type Claimant, type Usage } from "./object-users";
 
 /**
- * The end of a sentence that says how to free an object's name. A restore from a backup can drop the ownerReference and
- * keep the finalizer, and an older state can lack the owner. Nothing removes the finalizer then.
+ * The sentences that say what to do about an object whose name is needed. They advise deleting it only if it is known to
+ * be unused. A restore from a backup can drop the ownerReference and keep the finalizer, and an older state can lack the
+ * owner. Nothing removes the finalizer then.
  *
- * @param claimant The object that needs the name. An owner of the same kind and name is its lost predecessor.
+ * @param alternative What to do without the object, as the start of a sentence: "Choose another name".
  */
 export function deleteAdvice(
   kind: KubernetesKind,
   object: KubernetesObject,
-  claimant?: { readonly kind: string; readonly name: string },
+  usage: Usage,
+  alternative: string,
 ): string {
-  const { ownerReferences = [], finalizers = [] } = object.metadata;
-  const own = finalizers.filter((finalizer) => modelFinalizer.test(finalizer));
-  if (own.length === 0) return "delete it first.";
-  const other = ownerReferences.find(
-    (owner) => owner.kind !== claimant?.kind || owner.name !== claimant.name,
+  if (usage.is === "used") return `Do not delete it, because ${usage.reason}. ${alternative}.`;
+  if (usage.is === "unknown") {
+    return (
+      `It is unknown whether an access or a claim uses it, because ${usage.reason}. ` +
+      `${alternative}, or fix that cause and run the command again.`
+    );
+  }
+  const own = (object.metadata.finalizers ?? []).filter((finalizer) =>
+    userKinds.some(({ finalizers }) => finalizer.startsWith(finalizers)),
   );
-  // The finalizer protects the key of another application.
-  if (other !== undefined) return `first remove ${other.kind} ${other.name}, which owns it.`;
-  return `remove its finalizers (${own.join(", ")}) and delete it first: ${forceDeleteCommand(kind, object, own)}`;
+  if (own.length === 0) return `${alternative}, or delete it first.`;
+  return `${alternative}, or remove its finalizers (${own.join(", ")}) and delete it first: ${forceDeleteCommand(kind, object, own)}`;
+}
+
+/** {@link deleteAdvice} for a Secret or ConfigMap whose name the claimant needs. */
+export async function takenNameAdvice(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  object: KubernetesObject,
+  claimant: Claimant,
+  alternative: string,
+): Promise<string> {
+  return deleteAdvice(kind, object, await usageOfData(client, kind, object, claimant), alternative);
 }
 
 /** Builds a command that removes the given finalizers and preserves all others. */

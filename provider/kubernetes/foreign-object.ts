@@ -1,4 +1,5 @@
 import type { KubernetesClient } from "./client";
+import { takenNameAdvice } from "./delete-advice";
 import { RejectedError } from "./kubernetes-error";
 import { getRequired } from "./metadata";
 import {
@@ -8,9 +9,11 @@ import {
   type ObjectReference,
   type ObjectIdentity,
 } from "./object";
+import type { Claimant } from "./object-users";
 import {
   belongsToOtherStack,
   belongsToStack,
+  isOwnedByUid,
   ownershipAnnotations,
   ownerAnnotation,
   resourceAnnotation,
@@ -55,6 +58,23 @@ export async function requireNameAvailable(
   throw new RejectedError(
     "ForeignObject",
     `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. ${advice}`,
+  );
+}
+
+/** @throws RejectedError if the Secret or ConfigMap has no ownerReference to `owner`. */
+export async function requireOwnedByUid(
+  client: KubernetesClient,
+  kind: KubernetesKind,
+  object: KubernetesObject,
+  owner: Claimant & { readonly uid: string },
+  advice?: string,
+): Promise<void> {
+  if (isOwnedByUid(object, owner.uid)) return;
+  throw new RejectedError(
+    "ForeignObject",
+    `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
+      `ownerReference has its UID ${owner.uid}). ` +
+      (advice ?? (await takenNameAdvice(client, kind, object, owner, "Choose another name"))),
   );
 }
 

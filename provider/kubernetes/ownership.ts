@@ -1,7 +1,5 @@
 import { sha256 } from "../util/values";
-import { deleteAdvice } from "./delete-advice";
-import { RejectedError } from "./kubernetes-error";
-import { describe, type KubernetesKind, type KubernetesObject } from "./object";
+import type { KubernetesKind, KubernetesObject } from "./object";
 import type { KubernetesTarget } from "./target";
 
 /** The owning stack, as `<organization>/<project>/<stack>`. */
@@ -92,21 +90,6 @@ export function stackIdProblem(id: string): string | undefined {
 
 export function isOwnedByUid(object: KubernetesObject, uid: string): boolean {
   return object.metadata.ownerReferences?.some((reference) => reference.uid === uid) ?? false;
-}
-
-/** @throws RejectedError if the object has no ownerReference to `owner`. */
-export function requireOwnedByUid(
-  kind: KubernetesKind,
-  object: KubernetesObject,
-  owner: { kind: string; name: string; uid: string },
-  advice = `Choose another name, or ${deleteAdvice(kind, object, owner)}`,
-): void {
-  if (isOwnedByUid(object, owner.uid)) return;
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
-      `ownerReference has its UID ${owner.uid}). ${advice}`,
-  );
 }
 
 /** True if the ownership annotations name this stack and component. */

@@ -1,6 +1,7 @@
 import type { KubernetesClient } from "../kubernetes/client";
 import { decoded, secretFormat } from "../kubernetes/data-object-format";
 import { requireSecretCreatable } from "../kubernetes/dry-run";
+import { requireOwnedByUid } from "../kubernetes/foreign-object";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import {
   describe,
@@ -9,7 +10,7 @@ import {
   type KubernetesObject,
   hasAnnotation,
 } from "../kubernetes/object";
-import { isOwnedByUid, requireOwnedByUid } from "../kubernetes/ownership";
+import { isOwnedByUid } from "../kubernetes/ownership";
 import type { RunContext } from "../run/context";
 import { accountsOf, isRevokeSent, type AccountKey } from "./account-record";
 import type { AccessObjects, CredentialDetector } from "./model";
@@ -28,7 +29,7 @@ export async function requireSecretName(
   const found = await client.get(secretKind, reference);
   if (found === undefined) return requireSecretCreatable(client, reference);
   if (found.metadata.ownerReferences?.some(({ uid }) => ctx.accesses.ofReplacedObject(uid)) === true) return;
-  requireOwnedByUid(secretKind, found, { ...access, kind: kind.kind });
+  await requireOwnedByUid(client, secretKind, found, { ...access, ...kind });
 }
 
 /** Prevents revoking credentials that the Secret still contains. */

@@ -9,6 +9,7 @@ import {
 import { requireCreatable } from "../kubernetes/dry-run";
 import { fieldAt } from "../kubernetes/fields";
 import { releaseAndDelete } from "../kubernetes/finalizers";
+import { requireOwnedByUid } from "../kubernetes/foreign-object";
 import { customEntriesAnnotation, customEntriesPatch } from "../kubernetes/keyless-entries";
 import { KubernetesError, RejectedError } from "../kubernetes/kubernetes-error";
 import { retryOnConflict, withNulls } from "../kubernetes/metadata";
@@ -20,7 +21,6 @@ import {
   writtenAtAnnotation,
 } from "../kubernetes/names";
 import { describe, secretKind, type KubernetesObject } from "../kubernetes/object";
-import { requireOwnedByUid } from "../kubernetes/ownership";
 import { targetOutput } from "../kubernetes/target";
 import { stateFormat } from "../pulumi/state-format";
 import { readRecord } from "../util/values";
@@ -73,8 +73,9 @@ export function createOrUpdate(
   inputs: DataObjectInputs,
   former?: WrittenMetadata,
 ): Promise<KubernetesObject> {
-  return writeDataObject(client, format, inputs, former, (found): undefined => {
-    requireOwnedByUid(format.kind, found, inputs.owner);
+  return writeDataObject(client, format, inputs, former, async (found) => {
+    await requireOwnedByUid(client, format.kind, found, inputs.owner);
+    return undefined;
   });
 }
 

@@ -2,7 +2,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../../driver/progress";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isImmutable } from "../../kubernetes/data-object-format";
-import { deleteAdvice } from "../../kubernetes/delete-advice";
+import { takenNameAdvice } from "../../kubernetes/delete-advice";
 import { requireCreatable } from "../../kubernetes/dry-run";
 import { createVerified, waitForDeletion } from "../../kubernetes/finalizers";
 import { RejectedError, KubernetesError } from "../../kubernetes/kubernetes-error";
@@ -14,6 +14,7 @@ import {
   type OwnerReference,
   type ObjectIdentity,
 } from "../../kubernetes/object";
+import type { Claimant } from "../../kubernetes/object-users";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
 import { sameValue, readStringMap } from "../../util/values";
@@ -30,7 +31,7 @@ export async function awaitSecretName(
   ctx: RunContext,
   client: KubernetesClient,
   secret: SecretReference,
-  bucket: ObjectIdentity,
+  bucket: ObjectIdentity & Claimant,
   timeoutSeconds: number | null = defaultSecretTimeoutSeconds,
 ): Promise<KubernetesObject | undefined> {
   const seconds = timeoutSeconds ?? defaultSecretTimeoutSeconds;
@@ -44,8 +45,8 @@ export async function awaitSecretName(
     if (elapsed >= seconds * 1000) {
       throw new RejectedError(
         "ForeignObject",
-        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). Change secretName, or if the Secret is unused, ` +
-          deleteAdvice(secretKind, found, { kind: "Bucket", name: bucket.name }),
+        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). ` +
+          (await takenNameAdvice(client, secretKind, found, bucket, "Change secretName")),
       );
     }
     progress.report(elapsed, `${subject}; waiting for the name to become free (${wholeSeconds(elapsed)})`);
@@ -80,8 +81,9 @@ export async function copySecret(
     );
   }
   const desired = objectOf(kinds, args, original);
+  const bucket = { ...kinds.bucket, ...args.bucket };
   for (let isLast = false; ; isLast = true) {
-    const found = await awaitSecretName(ctx, client, args.copy, args.bucket, args.timeoutSeconds);
+    const found = await awaitSecretName(ctx, client, args.copy, bucket, args.timeoutSeconds);
     if (found === undefined) {
       try {
         await createVerified(client, secretKind, desired);

@@ -268,7 +268,7 @@ async function checkPrerequisites(
     );
   } else await requireSecretCreatable(client, { namespace: sourceNamespace, name: contentOf(inputs) });
   const secret = { namespace: bucket.namespace, name: secretName };
-  await awaitSecretName(ctx, client, secret, bucket, secretTimeoutSeconds);
+  await awaitSecretName(ctx, client, secret, { ...kinds.bucket, ...bucket }, secretTimeoutSeconds);
 }
 
 async function createContent(

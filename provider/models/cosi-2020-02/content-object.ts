@@ -6,15 +6,17 @@ import {
   describe,
   type KubernetesObject,
   identityString,
+  pathOf,
   type ObjectIdentity,
 } from "../../kubernetes/object";
+import { usageOfBound } from "../../kubernetes/object-users";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { deleteSentAnnotation } from "../../lifecycle/pending-operation";
 import { provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
 import { bucketAnnotation, type Kinds } from "./kinds";
-import { readContent, type ContentRecord } from "./records";
+import { readBucket, readContent, type ContentRecord } from "./records";
 import { protocolBlocks, protocolFields } from "./specs";
 import type { IssuedCredential } from "../../contracts/contract";
 import type { ApiProtocol } from "../cosi-proposals/protocols";
@@ -29,10 +31,7 @@ export async function writeContent(
   const { bucket, requestProtocol } = inputs;
   const name = contentOf(inputs);
   const existing = await client.get(kinds.bucketContent, { name });
-  if (existing !== undefined) {
-    requireOwn(kinds, bucket, existing);
-    return;
-  }
+  if (existing !== undefined) return requireReusable(client, kinds, bucket, existing);
   const isStatic = bucketCase === "static";
   const { provisioner, secretRef, bucketIdentifier } = bucketClass;
   const object = {
@@ -59,17 +58,39 @@ export async function writeContent(
     },
   };
   const { found, existed } = await createOrGet(client, kinds.bucketContent, object);
-  if (existed) requireOwn(kinds, bucket, found);
+  if (existed) await requireReusable(client, kinds, bucket, found);
+}
+
+/** Like {@link requireOwn}, with the commands that free the name if no other Bucket uses the BucketContent. */
+async function requireReusable(
+  client: KubernetesClient,
+  kinds: Kinds,
+  bucket: ObjectIdentity,
+  found: KubernetesObject,
+): Promise<void> {
+  const content = readContent(found);
+  if (isOwn(bucket, content)) return;
+  const isBound = (other: KubernetesObject) =>
+    other.metadata.uid !== bucket.uid &&
+    (readBucket(other).bucketContentName === content.name ||
+      content.bucket?.startsWith(`${pathOf(other.metadata)}/`) === true);
+  const usage = await usageOfBound(client, kinds.bucket, isBound);
+  requireOwn(kinds, bucket, found, deleteAdvice(kinds.bucketContent, found, usage, "Rename the Bucket"));
 }
 
 /** K02-038: a BucketContent belongs to a Bucket only if it has that Bucket's UID. */
-export function requireOwn(kinds: Kinds, bucket: ObjectIdentity, found: KubernetesObject): ContentRecord {
+export function requireOwn(
+  kinds: Kinds,
+  bucket: ObjectIdentity,
+  found: KubernetesObject,
+  advice = "If no Bucket uses it, remove its finalizer and delete it.",
+): ContentRecord {
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;
   throw new RejectedError(
     "ForeignObject",
     `${describe(kinds.bucketContent, content)} exists and does not belong to ${describe(kinds.bucket, bucket)} ` +
-      `(UID ${bucket.uid}). If it is unused, ${deleteAdvice(kinds.bucketContent, found)}`,
+      `(UID ${bucket.uid}). ${advice}`,
   );
 }
 

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { deleteAdvice } from "../../kubernetes/delete-advice";
+import { takenNameAdvice } from "../../kubernetes/delete-advice";
 import { rememberAccountData } from "../../lifecycle/bucket-account";
 import { type ArgsOf, partialFailure, objectProvider } from "../../lifecycle/object-provider";
 import { DynamicResource } from "../../pulumi/resource";
@@ -179,10 +179,11 @@ async function prepareSecretName(
   const found = await client.get(secretKind, reference);
   if (found === undefined) return;
   if (!belongsToContent(kinds, inputs, found)) {
+    const content = { ...kinds.bucketContent, name: inputs.content };
     throw new RejectedError(
       "ForeignObject",
       `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. ` +
-        `If it is unused, ${deleteAdvice(secretKind, found)}`,
+        (await takenNameAdvice(client, secretKind, found, content, "Set another sourceSecretNamespace")),
     );
   }
   const content = await client.get(kinds.bucketContent, { name: inputs.content });

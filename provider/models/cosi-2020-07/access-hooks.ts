@@ -13,7 +13,7 @@ import {
   hasFinalizer,
   identityString,
 } from "../../kubernetes/object";
-import { requireOwnedByUid } from "../../kubernetes/ownership";
+import { requireOwnedByUid } from "../../kubernetes/foreign-object";
 import type { AccessEvent, AccessHooks, AccessTracking, Plan } from "../../lifecycle/hooks";
 import {
   UnwantedGrantError,
@@ -310,7 +310,7 @@ export class RequestedAccessHooks implements AccessHooks {
   async #requireSecretNames(client: KubernetesClient, { provisioner }: BucketRecord): Promise<void> {
     const { access, secretName } = this.objects;
     const copy = { namespace: access.namespace, name: secretName };
-    const owner = { kind: this.kinds.bucketAccessRequest.kind, name: access.name, uid: access.uid };
+    const owner = { ...this.kinds.bucketAccessRequest, name: access.name, uid: access.uid };
     await this.#requireWritable(client, copy, owner);
     const namespace = namespaceOfProvisioner(provisioner);
     if ((await client.get(namespaceKind, { name: namespace })) === undefined) {
@@ -320,17 +320,17 @@ export class RequestedAccessHooks implements AccessHooks {
       );
     }
     const source = { namespace, name: this.#account.name };
-    await this.#requireWritable(client, source, { kind: this.kinds.bucketAccess.kind, ...this.#account });
+    await this.#requireWritable(client, source, { ...this.kinds.bucketAccess, ...this.#account });
   }
 
   async #requireWritable(
     client: KubernetesClient,
     reference: ObjectReference,
-    owner: { kind: string; name: string; uid: string },
+    owner: { apiVersion: string; kind: string; name: string; uid: string },
   ): Promise<void> {
     const found = await client.get(secretKind, reference);
     if (found === undefined) await requireSecretCreatable(client, reference);
-    else requireOwnedByUid(secretKind, found, owner);
+    else await requireOwnedByUid(client, secretKind, found, owner);
   }
 
   async #phase(phase: AccessPhase, message: string): Promise<void> {

@@ -11,7 +11,7 @@ import {
   type KubernetesKind,
   type ObjectIdentity,
 } from "../../kubernetes/object";
-import { requireOwnedByUid } from "../../kubernetes/ownership";
+import { requireOwnedByUid } from "../../kubernetes/foreign-object";
 import { diffResult } from "../../kubernetes/recorded";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
@@ -142,7 +142,7 @@ async function readAll(ctx: RunContext, inputs: AdoptedInputs): Promise<Adopted>
     if (found === undefined) throw cannotAdopt(inputs, `${describe(kind, reference)} does not exist`);
     // Nothing could recreate the object, so the advice must not be to delete it.
     const advice = "If a restore from a backup has dropped that ownerReference, add it again.";
-    requireOwnedByUid(kind, found, { ...claim, kind: objectBucketClaimKind.kind }, advice);
+    await requireOwnedByUid(client, kind, found, { ...claim, ...objectBucketClaimKind }, advice);
     const { deletionTimestamp } = found.metadata;
     if (deletionTimestamp === undefined) return found;
     throw cannotAdopt(inputs, `${describe(kind, reference)} has been terminating since ${deletionTimestamp}`);

@@ -1,9 +1,18 @@
 import type { KubernetesClient } from "../../kubernetes/client";
 import { runningDeployments } from "../../kubernetes/controller-conflict";
-import { deleteAdvice } from "../../kubernetes/delete-advice";
+import { deleteAdvice, takenNameAdvice } from "../../kubernetes/delete-advice";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { labelValue } from "../../kubernetes/names";
-import { configMapKind, deploymentKind, describe, pathOf, secretKind } from "../../kubernetes/object";
+import {
+  configMapKind,
+  deploymentKind,
+  describe,
+  pathOf,
+  secretKind,
+  type KubernetesObject,
+  type ObjectReference,
+} from "../../kubernetes/object";
+import { usageOfBound } from "../../kubernetes/object-users";
 import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
@@ -12,7 +21,7 @@ import { operatorOf } from "./class-parameters";
 import { claimBucketFields, objectBucketFields } from "./crds";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "./kinds";
 import { provisionerLabel } from "./names";
-import { belongsToClaim, driverStateKey, readObjectBucket } from "./records";
+import { belongsToClaim, driverStateKey, readClaim, readObjectBucket } from "./records";
 
 /**
  * OBC-044, OBC-055, OBC-074, OBC-116: verifies that the names a claim needs are free or already its own.
@@ -36,10 +45,11 @@ export async function requireNamesAvailable(
   ] as const) {
     const found = await client.get(kind, { namespace: inputs.namespace, name });
     if (found === undefined || (uid !== "" && isOwnedByUid(found, uid))) continue;
+    const claimant = { ...objectBucketClaimKind, name: inputs.name };
     throw new RejectedError(
       "ForeignObject",
-      `${describe(kind, found.metadata)} exists and does not belong to ${claim}. Choose another ${argument}, or ` +
-        deleteAdvice(kind, found, { kind: objectBucketClaimKind.kind, name: inputs.name }),
+      `${describe(kind, found.metadata)} exists and does not belong to ${claim}. ` +
+        (await takenNameAdvice(client, kind, found, claimant, `Choose another ${argument}`)),
     );
   }
   if (bucket !== undefined) await requireFreeBucket(client, inputs, uid, bucket);
@@ -63,9 +73,29 @@ async function requireObjectBucket(
       : `belongs to ${describe(objectBucketClaimKind, claimRef)} (UID ${claimRef.uid})`;
   throw new RejectedError(
     "ForeignObject",
-    `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it. Set ` +
-      'objectBucketNaming to "hashed", rename the claim, or if the ObjectBucket is unused, ' +
-      deleteAdvice(objectBucketKind, found),
+    `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it. ` +
+      (await objectBucketAdvice(client, found, inputs)),
+  );
+}
+
+/** What to do about an ObjectBucket whose name a claim needs. */
+export async function objectBucketAdvice(
+  client: KubernetesClient,
+  objectBucket: KubernetesObject,
+  claimant: ObjectReference,
+): Promise<string> {
+  const { claimRef } = readObjectBucket(objectBucket);
+  const isBound = (claim: KubernetesObject) => {
+    const path = pathOf(claim.metadata);
+    const namesIt = readClaim(claim).objectBucketName === objectBucket.metadata.name;
+    return path !== pathOf(claimant) && (namesIt || (claimRef !== undefined && path === pathOf(claimRef)));
+  };
+  const usage = await usageOfBound(client, objectBucketClaimKind, isBound);
+  return deleteAdvice(
+    objectBucketKind,
+    objectBucket,
+    usage,
+    'Set objectBucketNaming to "hashed" or rename the claim',
   );
 }
 

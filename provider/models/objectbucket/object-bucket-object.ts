@@ -1,5 +1,4 @@
 import type { KubernetesClient } from "../../kubernetes/client";
-import { deleteAdvice } from "../../kubernetes/delete-advice";
 import {
   createOrGet,
   createVerified,
@@ -18,6 +17,7 @@ import type { RunContext } from "../../run/context";
 import { isRecord, mapValues, readRecord, sameValue } from "../../util/values";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
+import { objectBucketAdvice } from "./claim-conflicts";
 import { belongsToClaim, readObjectBucket, type ObjectBucketRecord } from "./records";
 import type { Dialect } from "./status";
 
@@ -70,8 +70,10 @@ export async function writeObjectBucket(
     if (!created.existed) return ensureClaimRef(ctx, client, content, created.found);
     found = created.found;
   }
+  if (!isOwn(content, found))
+    throw foreignError(content, await objectBucketAdvice(client, found, content.claim));
   const change = (object: KubernetesObject): ObjectChange | undefined => {
-    requireOwn(content, object);
+    if (!isOwn(content, object)) throw foreignError(content, "It has just changed. Run the command again.");
     requireNotTerminating(objectBucketKind, reference, object);
     const wanted = olds.reclaimPolicy === "Retain" ? content : withLiveRetain(ctx, object, content);
     const isSame =
@@ -234,13 +236,11 @@ function isOwn(content: ObjectBucketContent, found: KubernetesObject): boolean {
   );
 }
 
-function requireOwn(content: ObjectBucketContent, found: KubernetesObject): void {
-  const { claim, name } = content;
-  if (isOwn(content, found)) return;
-  throw new RejectedError(
+function foreignError({ claim, name }: ObjectBucketContent, advice: string): RejectedError {
+  return new RejectedError(
     "ForeignObject",
     `${describe(objectBucketKind, { name })} exists and does not belong to ` +
-      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). If it is unused, ${deleteAdvice(objectBucketKind, found)}`,
+      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). ${advice}`,
   );
 }
 

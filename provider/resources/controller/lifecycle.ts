@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { deleteAdvice } from "../../kubernetes/delete-advice";
+import { takenNameAdvice } from "../../kubernetes/delete-advice";
 import { fieldAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
@@ -480,11 +480,12 @@ class Lifecycle {
       const deadline = Date.now() + garbageCollectionMs;
       const found = await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline);
       if (found === undefined) continue;
+      const claimant = { ...this.model.kind, name: desired.metadata.name };
       throw new CosiError(
         "ForeignObject",
         `${describe(related.kind, related)} already exists, and the controller needs that name for ` +
-          `${describe(this.model.kind, desired.metadata)}. Choose another name, or ` +
-          deleteAdvice(related.kind, found, { kind: this.model.kind.kind, name: desired.metadata.name }),
+          `${describe(this.model.kind, desired.metadata)}. ` +
+          (await takenNameAdvice(client, related.kind, found, claimant, "Choose another name")),
       );
     }
   }

@@ -12,6 +12,7 @@ import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity
 import { isRejection } from "../../kubernetes/kubernetes-error";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { hasFinalizer, pathOf, type KubernetesObject } from "../../kubernetes/object";
+import { usageOfData } from "../../kubernetes/object-users";
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import { keepPriorData } from "../../kubernetes/prior-data";
 import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorded";
@@ -187,10 +188,13 @@ export function dataObjectProvider<
       if (!isRecorded(found, props)) {
         // A copy from a backup keeps the finalizer, which would block the deletion of its namespace.
         const finalizer = props.finalizer ?? "";
-        const advice =
-          found.metadata.ownerReferences === undefined && hasFinalizer(found, finalizer)
-            ? `. If it is unused, run: ${forceDeleteCommand(format.kind, found, [finalizer])}`
-            : "";
+        const isAbandoned =
+          found.metadata.ownerReferences === undefined &&
+          hasFinalizer(found, finalizer) &&
+          (await usageOfData(client, format.kind, found, props.owner)).is === "unused";
+        const advice = isAbandoned
+          ? `. If it is unused, run: ${forceDeleteCommand(format.kind, found, [finalizer])}`
+          : "";
         ctx.log.warn(name, pathOf(props), `was not deleted, because this stack does not own it${advice}`);
         return;
       }

@@ -22,14 +22,18 @@ import { createProvider as accessProvider } from "../../../../provider/resources
 import { createProvider as claimProvider } from "../../../../provider/resources/controller/bucket-claim";
 import { classDigest } from "../../../../provider/resources/controller/class-digest";
 import { createProvider as obcProvider } from "../../../../provider/resources/controller/object-bucket-claim";
+import { createProvider as configMapProvider } from "../../../../provider/resources/kubernetes/config-map";
 import { createProvider as lookupProvider } from "../../../../provider/resources/kubernetes/lookup";
-import { isSecretOutput, secretOutput } from "../../../../provider/util/values";
+import { createProvider as secretProvider } from "../../../../provider/resources/kubernetes/secret";
+import { errorText } from "../../../../provider/util/error-text";
+import { isSecretOutput, readRecord, secretOutput } from "../../../../provider/util/values";
 import {
   startControllerEnvironment,
   type ControllerEnvironment,
 } from "../../../support/models/controller-mode/environment";
 import { assertCode, errorWith } from "../../../support/errors";
 import { ApiProxy } from "../../../support/faults/api-proxy";
+import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { failedResource, Lifecycle, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../../support/run";
 import { assertDenied, assertWorks } from "../../../support/stores/probes";
@@ -38,6 +42,8 @@ const claims = new Lifecycle(inCurrentRun(claimProvider));
 const accesses = new Lifecycle(inCurrentRun(accessProvider));
 const obcs = new Lifecycle(inCurrentRun(obcProvider));
 const lookups = new Lifecycle(inCurrentRun(lookupProvider));
+const secrets = new Lifecycle(inCurrentRun(secretProvider));
+const configMaps = new Lifecycle(inCurrentRun(configMapProvider));
 const stackId = "5f0e7a52-6a0f-4f6e-9a59-0d8b5b8d3c11";
 const ownerReferences = [
   { apiVersion: bucketClaimKind.apiVersion, kind: "BucketClaim", name: "photos", uid: "uid" },
@@ -511,6 +517,79 @@ describe("controller mode with a stand-in controller", function () {
     );
     assert.deepEqual(await env.client.list(bucketAccessKind, { namespace }), []);
     assert.equal((await env.client.list(bucketClaimKind, { namespace })).length, 1);
+  });
+
+  describe("a Secret name that is taken", () => {
+    const second = (more = {}) => ({ ...access(more), name: "second", resource: "Component::second" });
+    async function rejection(operation: Promise<unknown>, ...parts: (string | RegExp)[]): Promise<string> {
+      const message = await operation.then(() => assert.fail("The operation succeeded."), errorText);
+      assertCode(message, "ForeignObject", ...parts);
+      nextRun();
+      return message;
+    }
+    async function assertKept(operation: Promise<unknown>, reason: string): Promise<void> {
+      assert.doesNotMatch(await rejection(operation, reason), /kubectl|delete it first/);
+    }
+
+    it("names the access or claim that uses it, in any model and mode", async () => {
+      await create(claims, claim());
+      await create(accesses, access());
+      await create(obcs, obc());
+      const user = `because BucketAccess ${namespace}/rw uses it`;
+      await assertKept(accesses.create(second()), user);
+      await assertKept(obcs.create(obc({ name: "creds" })), user);
+      const owner = { ...bucketAccessKind, name: "direct", uid: "uid" };
+      const direct = { kubernetes: { kubeconfig }, namespace, name: "creds", owner, data: {} };
+      await assertKept(secrets.create(direct), user);
+
+      const withSecret = (name: string) =>
+        accesses.create(second({ spec: { ...readRecord(access()["spec"]), credentialsSecretName: name } }));
+      await assertKept(withSecret("logs"), "because ObjectBucketClaim logs owns it");
+      const annotations = {
+        "pulumi-cosi/owner": "org/shop/prod",
+        "pulumi-cosi/resource": "AppBucket::files",
+      };
+      await env.client.create(secretKind, { metadata: { namespace, name: "files", annotations } });
+      await assertKept(withSecret("files"), "AppBucket::files of the stack org/shop/prod uses it");
+
+      // A restore from a backup has dropped the owners.
+      for (const kind of [secretKind, configMapKind])
+        await env.client.patch(kind, { namespace, name: "logs" }, { metadata: { ownerReferences: null } });
+      const ofClaim = `because ObjectBucketClaim ${namespace}/logs uses it`;
+      await assertKept(withSecret("logs"), ofClaim);
+      const other = { ...objectBucketClaimKind, name: "other", uid: "uid" };
+      await assertKept(configMaps.create({ ...direct, name: "logs", owner: other }), ofClaim);
+      await assertWorks(await env.key(namespace, "creds"));
+    });
+
+    it("is freed by the printed commands, which need a successful list of the accesses", async () => {
+      await create(claims, claim());
+      const metadata = { namespace, name: "creds", finalizers: [finalizers.secret] };
+      await env.client.create(secretKind, { metadata });
+      const proxy = await ApiProxy.start(env.cluster.plane, env.store.folder);
+      try {
+        kubeconfig = proxy.kubeconfig;
+        proxy.atRead = (path) => {
+          if (/bucketaccesses($|\?)/.test(path)) throw new Error("This closes the connection.");
+        };
+        await assertKept(accesses.create(access()), "the request to list bucketaccesses failed");
+      } finally {
+        await proxy.stop();
+      }
+      kubeconfig = await env.namespacedUser(namespace, ["get"]);
+      await assertKept(accesses.create(access()), "you may not list bucketaccesses");
+
+      // This Role has no rights on the kinds of the other models.
+      namespace += "-listing";
+      await env.cluster.createNamespace(namespace);
+      kubeconfig = await env.namespacedUser(namespace);
+      await create(claims, claim());
+      await env.client.create(secretKind, { metadata: { ...metadata, namespace } });
+      for (const command of kubectlCommands(await rejection(accesses.create(access()))))
+        await emulateKubectl(env.client, [secretKind], command);
+      await create(accesses, access());
+      await assertWorks(await env.key(namespace, "creds"));
+    });
   });
 
   it("replaces a Delete claim only after protectData: false was applied", async () => {

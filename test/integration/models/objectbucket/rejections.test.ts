@@ -86,6 +86,16 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       await harness.workflow.cluster.client.delete(objectBucketKind, { name });
     });
 
+    it("prints no command that deletes the ObjectBucket of another claim [OBC-055]", async () => {
+      const first = harness.stack("holder");
+      assertSucceeded(await first.up());
+      const objectBucketName = objectBucketNameOf({ namespace: harness.namespace, name: "holder" });
+      const { message } = await harness.stack("rival", { inputs: { objectBucketName } }).up();
+      assertCode(message, "ForeignObject", `because ObjectBucketClaim ${harness.namespace}/holder uses it`);
+      assert.doesNotMatch(message, /kubectl/);
+      assertSucceeded(await first.destroy());
+    });
+
     it("gives claims with colliding names separate ObjectBuckets with hashed names [OBC-055]", () => {
       const [one, two] = [
         { namespace: "a-b", name: "c" },

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { requireOwnedByUid } from "../../../../provider/kubernetes/foreign-object";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { assertCode } from "../../../support/errors";
+import { assertCode, errorWith } from "../../../support/errors";
 import { deniedText, deny } from "../../../support/faults/denying-policy";
 import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { modelWorlds, referenceOf, type World } from "../../../support/models/model-worlds";
@@ -49,6 +50,15 @@ for (const api of modelWorlds) {
 
     it("an outdated Secret is recreated after it is deleted as the error advises", async () => {
       const { stack, secret, live, follow } = await withOutdatedSecret();
+      // Another access or claim that asks for the name is told who uses the Secret, although it has no owner.
+      const owner = secret.metadata.ownerReferences?.[0] ?? assert.fail();
+      await assert.rejects(
+        requireOwnedByUid((await cluster()).client, secretKind, (await live()) ?? assert.fail(), {
+          ...owner,
+          name: "second",
+        }),
+        errorWith("ForeignObject", new RegExp(`because ${owner.kind} \\S+/${owner.name} .*name\\.$`)),
+      );
       await stack.refresh();
       const { message } = await stack.up();
       assertCode(message, "ForeignObject");

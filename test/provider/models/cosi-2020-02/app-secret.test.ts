@@ -4,6 +4,7 @@ import { createServer, type Server } from "node:http";
 import { mock } from "node:test";
 import { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { awaitSecretName } from "../../../../provider/models/cosi-2020-02/app-secret";
+import { defaultGroup, kindsOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import { kubeconfigOf } from "../../../support/kubeconfig";
 import { openTransport } from "../../../../provider/kubernetes/transport";
 import { ctx } from "../../../support/run";
@@ -52,7 +53,7 @@ describe("the wait for the name of an application's Secret", () => {
       const times = [0, seconds * 1000 - 1, seconds * 1000];
       mock.method(Date, "now", () => times[looks] ?? assert.fail("polled after the deadline"));
       await assert.rejects(
-        awaitSecretName(ctx, api, secret, bucket, given),
+        awaitSecretName(ctx, api, secret, { ...kindsOf(defaultGroup).bucket, ...bucket }, given),
         /\[ForeignObject\].* Bucket shop\/photos.*secretTimeout/,
       );
       assert.equal(looks, 2);
