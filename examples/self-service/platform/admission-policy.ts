@@ -9,8 +9,11 @@ const existingBucketOf = (claim: string) => `${claim}.?spec.?existingBucketName.
 const allowed = [
   "variables.bucket == ''",
   `oldObject != null && variables.bucket == ${existingBucketOf("oldObject")}`,
-  // The claim's own Bucket, which repairStatus names.
+  // The claim's own Bucket, which `pulumi up` names to repair a stuck claim. Its name ends with the claim's UID, which a
+  // team cannot choose. The controller of the tag v0.2.2 uses the first name, and the image in its manifest the second.
   "oldObject != null && variables.bucket == 'bucket-' + oldObject.metadata.uid",
+  "oldObject != null && has(oldObject.spec.bucketClassName) && " +
+    "variables.bucket == oldObject.spec.bucketClassName + oldObject.metadata.uid",
   // The platform's administrators: those who may create Bucket objects.
   `authorizer.group('${group}').resource('buckets').check('create').allowed()`,
 ];

@@ -16,10 +16,11 @@ import { whyUndeleted, whyUnready } from "./claim-diagnosis";
 import {
   bucketName,
   ClaimRepair,
-  generatedBucketName,
+  findBucket,
   hasControllerFinalizer,
   hasUnfinishedRepair,
   isBucketReady,
+  possibleBucketNames,
   staticBucketName,
 } from "./claim-repair";
 import { ifAllowed, type ControlledKind, type Observation, type Operation } from "./kind";
@@ -48,10 +49,9 @@ async function warnOfRemains(
   { object: claim, bucket: observed }: Observation,
   state: ControlledOutputs,
 ): Promise<void> {
-  // The controller creates the Bucket before it records the name.
-  const name = bucketName(claim) ?? staticBucketName(claim) ?? generatedBucketName(claim);
-  const bucket = bucketName(claim) === null ? await ifAllowed(client.get(bucketKind, { name })) : observed;
+  const bucket = bucketName(claim) === null ? await findBucket(client, claim) : observed;
   if (bucket === undefined) return;
+  const name = bucket?.metadata.name ?? possibleBucketNames(claim).join(" or ");
   const manual = 'See "What a deletion can leave" in docs/controller-mode.md.';
   if (!hasControllerFinalizer(claim)) {
     const verb = bucket === null && fieldAt(claim, "status") === undefined ? "may remain" : "remain";

@@ -7,6 +7,7 @@ import {
   hasControllerFinalizer,
   hasUnfinishedRepair,
   isBucketReady,
+  repairObstacle,
   startRepairCommand,
 } from "./claim-repair";
 import type { Observation, Operation } from "./kind";
@@ -16,7 +17,10 @@ const setReady = ({ metadata }: KubernetesObject, bucketReady: boolean) =>
   patchCommand(bucketClaimKind, metadata, { status: { bucketReady } });
 
 /** Explains why a BucketClaim is not ready. The cases follow the order of the controller's writes. */
-export function whyUnready({ object: claim, bucket }: Observation, operation: Operation): string {
+export async function whyUnready(
+  { object: claim, bucket }: Observation,
+  operation: Operation,
+): Promise<string> {
   if (bucketName(claim) === null) {
     return isBucketReady(claim)
       ? "the sidecar marked the claim ready before the controller had recorded its Bucket. If the controller was " +
@@ -35,20 +39,30 @@ export function whyUnready({ object: claim, bucket }: Observation, operation: Op
   const failure = "the driver cannot create the bucket, or its sidecar is not running.";
   if (isBucketReady(claim)) return failure;
   if (hasUnfinishedRepair(claim)) return overwrittenStatus(claim, operation);
-  const advice = operation.repairsStatus
-    ? `the controller overwrote the claim's status. Pulumi repairs it after: ${startRepairCommand(claim)}`
-    : overwrittenStatus(claim, operation);
-  if (isBucketReady(bucket)) return `the Bucket is ready, but ${advice}`;
+  if (bucket !== null && !isBucketReady(bucket)) return failure;
+  const advice = await overwrittenStatus(
+    claim,
+    operation,
+    `Pulumi repairs it after: ${startRepairCommand(claim)}`,
+  );
   return bucket === null
     ? `${failure} You may not get buckets. If an administrator finds the Bucket ready, ${advice}`
-    : failure;
+    : `the Bucket is ready, but ${advice}`;
 }
 
-/** The cause for an unready claim whose bucket is known to exist. */
-export function overwrittenStatus(claim: KubernetesObject, { repairsStatus }: Operation): string {
-  const remedy = repairsStatus
-    ? "Pulumi is repairing it, which needs a running controller."
-    : `repairStatus is false, so an administrator runs: ${setReady(claim, true)}`;
+/**
+ * The cause for an unready claim whose bucket exists.
+ *
+ * @param repair Announces the repair, if one is possible.
+ */
+export async function overwrittenStatus(
+  claim: KubernetesObject,
+  operation: Operation,
+  repair = "Pulumi is repairing it, which needs a running controller.",
+): Promise<string> {
+  const obstacle = await repairObstacle(operation, claim);
+  const remedy =
+    obstacle === undefined ? repair : `${obstacle}, so an administrator runs: ${setReady(claim, true)}`;
   return `the controller overwrote the claim's status. ${remedy}`;
 }
 

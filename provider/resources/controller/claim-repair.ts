@@ -1,8 +1,11 @@
+import type { KubernetesClient } from "../../kubernetes/client";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { withFinalizer } from "../../kubernetes/finalizers";
+import { KubernetesError } from "../../kubernetes/kubernetes-error";
 import { changeObject, changeStatus, type ObjectChange } from "../../kubernetes/metadata";
 import { hasFinalizer, pathOf, type KubernetesObject, type ObjectIdentity } from "../../kubernetes/object";
 import { waitForObject } from "../../kubernetes/wait";
+import { bucketNameOf } from "../../models/objectstorage-v1alpha1/bucket-name";
 import { bucketClaimKind, bucketKind, finalizers } from "../../models/objectstorage-v1alpha1/kinds";
 import { errorText } from "../../util/error-text";
 import { ifAllowed, type Operation, type Origin, type Repair } from "./kind";
@@ -23,12 +26,39 @@ export const hasControllerFinalizer = (claim: KubernetesObject): boolean =>
 
 export const bucketName = (claim: KubernetesObject): string | null => stringAt(claim, "status", "bucketName");
 
-export const generatedBucketName = ({ metadata: { uid = "" } }: KubernetesObject): string => `bucket-${uid}`;
+/**
+ * The names that a controller can give the Bucket of a claim: `bucket-<UID>` at COSI's tag v0.2.2, and `<class><UID>` in
+ * the older image that the manifest of that tag installs.
+ */
+export function generatedBucketNames(claim: KubernetesObject): string[] {
+  const { uid = "" } = claim.metadata;
+  const className = stringAt(claim, "spec", "bucketClassName");
+  const formats = className === null ? (["v0.2.2"] as const) : (["v0.2.2", "v0.2.0"] as const);
+  return formats.map((format) => bucketNameOf(format, uid, className ?? ""));
+}
 
 /** The static Bucket that a claim names. The value that a repair sets does not count. */
 export function staticBucketName(claim: KubernetesObject): string | null {
   const name = stringAt(claim, "spec", "existingBucketName");
-  return name === generatedBucketName(claim) ? null : name;
+  return name !== null && generatedBucketNames(claim).includes(name) ? null : name;
+}
+
+/** The names that a claim's Bucket may have. The controller creates the Bucket before it records the name. */
+export function possibleBucketNames(claim: KubernetesObject): string[] {
+  const name = bucketName(claim) ?? staticBucketName(claim);
+  return name === null ? generatedBucketNames(claim) : [name];
+}
+
+/** Reads a claim's Bucket. Returns `undefined` if it is missing, and `null` if it may not be read. */
+export async function findBucket(
+  client: KubernetesClient,
+  claim: KubernetesObject,
+): Promise<KubernetesObject | undefined | null> {
+  for (const name of possibleBucketNames(claim)) {
+    const bucket = await ifAllowed(client.get(bucketKind, { name }));
+    if (bucket !== undefined) return bucket;
+  }
+  return undefined;
 }
 
 /** `undefined` unless a repair has started. The UID keeps a copied manifest from counting as proof. */
@@ -44,6 +74,24 @@ export function startRepairCommand({
   metadata: { namespace = "", name, uid = "" },
 }: KubernetesObject): string {
   return `kubectl annotate bucketclaim ${name} -n ${namespace} --overwrite ${repairAnnotation}=${uid}/0`;
+}
+
+/** Why no repair can correct the status of a stranded claim, or `undefined` if one can. */
+export async function repairObstacle(
+  { client, repairsStatus }: Operation,
+  claim: KubernetesObject,
+): Promise<string | undefined> {
+  if (!repairsStatus) return "repairStatus is false";
+  const change = rebind(claim);
+  if (change === undefined)
+    return "Pulumi repairs only a claim whose Bucket the controller has created and protected";
+  try {
+    await client.patch(bucketClaimKind, claim.metadata, change, { dryRun: true });
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof KubernetesError && error.rejected)) throw error;
+    return `The cluster rejects the repair (${error.failure.detail})`;
+  }
 }
 
 export interface ClaimRepairOptions {
@@ -141,9 +189,11 @@ export class ClaimRepair implements Repair {
   }
 
   async #retry(delayMs: number): Promise<void> {
-    if (!this.#isProven && this.#mayReadBucket) {
-      const name = `bucket-${this.options.claim.uid}`;
-      const bucket = await ifAllowed(this.operation.client.get(bucketKind, { name }));
+    if (!this.#isProven && this.#mayReadBucket && this.#latest !== undefined) {
+      const bucket =
+        staticBucketName(this.#latest) === null
+          ? await findBucket(this.operation.client, this.#latest)
+          : undefined;
       this.#mayReadBucket = bucket !== null;
       this.#isProven ||= isBucketReady(bucket);
       if (!this.#isProven && bucket === null && this.options.mayHaveMissedProof === true) {
@@ -180,14 +230,8 @@ export class ClaimRepair implements Repair {
   }
 
   #nextChange(claim: KubernetesObject, isRetry: boolean): ObjectChange | undefined {
-    const attempts = attemptsOf(claim);
-    if (!this.#isProven && attempts === undefined) return undefined;
-    if (staticBucketName(claim) !== null || !canRebind(claim)) return undefined;
-    if (stringAt(claim, "spec", "existingBucketName") !== null && !isRetry) return undefined;
-    return {
-      metadata: mark(claim, (attempts ?? 0) + 1),
-      spec: { existingBucketName: generatedBucketName(claim) },
-    };
+    if (!this.#isProven && !hasUnfinishedRepair(claim)) return undefined;
+    return isRetry || stringAt(claim, "spec", "existingBucketName") === null ? rebind(claim) : undefined;
   }
 
   #change(
@@ -212,6 +256,15 @@ export class ClaimRepair implements Repair {
 
 function mark({ metadata: { uid = "" } }: KubernetesObject, attempts: number) {
   return { annotations: { [repairAnnotation]: `${uid}/${attempts}` } };
+}
+
+/** The change that makes the controller bind a stranded claim to its own Bucket again. */
+function rebind(claim: KubernetesObject): ObjectChange | undefined {
+  if (staticBucketName(claim) !== null || !canRebind(claim)) return undefined;
+  return {
+    metadata: mark(claim, (attemptsOf(claim) ?? 0) + 1),
+    spec: { existingBucketName: bucketName(claim) },
+  };
 }
 
 /** True for a claim that the controller has not finished, and skips in any later pass. */
@@ -244,7 +297,7 @@ function canRebind(claim: KubernetesObject): boolean {
     !isBucketReady(claim) &&
     hasControllerFinalizer(claim) &&
     claim.metadata.deletionTimestamp === undefined &&
-    bucketName(claim) === generatedBucketName(claim)
+    generatedBucketNames(claim).includes(bucketName(claim) ?? "")
   );
 }
 

@@ -162,6 +162,16 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       metadata,
       spec: { bucketClassName: "scratch", protocols: ["S3"] },
     });
+    // A repair may name the claim's own Bucket as either controller does, but no class makes another Bucket its own.
+    const edit = (spec: object) => asMail.patch(bucketClaimKind, metadata, { spec }, { dryRun: true });
+    const uid = text(await asMail.get(bucketClaimKind, metadata), "metadata", "uid");
+    for (const prefix of ["bucket-", "scratch"]) await edit({ existingBucketName: prefix + uid });
+    for (const spec of [
+      { existingBucketName: `standard${uid}` },
+      { existingBucketName: bucket.replace("bucket-", "scratch") },
+      { existingBucketName: bucket, bucketClassName: bucket },
+    ])
+      await assert.rejects(edit(spec), byPolicy);
     await assert.rejects(
       asMail.patch(bucketClaimKind, metadata, { spec: { existingBucketName: bucket } }),
       byPolicy,

@@ -47,6 +47,7 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
     await env.cluster.createNamespace(namespace);
     kubeconfig = team = await env.namespacedUser(namespace);
     env.controller.drops = () => false;
+    env.controller.release = "v0.2.2";
     await env.controller.restart();
     await env.controller.setBehavior("normal");
     nextRun();
@@ -71,7 +72,8 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
       { claimUid: uid, ...more },
     );
   const live = (kind = bucketClaimKind, name = "photos") => env.client.get(kind, { namespace, name });
-  const bucketOf = ({ uid }: Properties) => `bucket-${String(uid)}`;
+  const bucketOf = ({ uid }: Properties) =>
+    (env.controller.release === "d904c62" ? "gold" : "bucket-") + String(uid);
   const isAtStore = async (state: Properties) =>
     (await s3Client(env.store).listBuckets({})).Buckets?.some(({ Name }) => Name === bucketOf(state));
   async function until(isDone: () => unknown): Promise<void> {
@@ -212,6 +214,17 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
       await assertRecovers(state);
     });
 
+    it("is repaired after the administrator's reset if the controller names the Bucket after its class", async () => {
+      env.controller.release = "d904c62";
+      await env.bindClusterReader(namespace);
+      await env.controller.setBehavior("racing");
+      const state = wire((await failedResource(claims.create(claim(brief)))).properties);
+      await until(async () => fieldAt(await live(), "status"));
+      await env.controller.endOfPass(String(state["uid"]));
+      await follow(await timeout(claims.update(state, claim(brief)), "never processes the claim again"));
+      await assertRecovers(state);
+    });
+
     it("writes nothing with repairStatus: false, and prints commands that work", async () => {
       kubeconfig = env.cluster.plane.kubeconfig;
       const manual = { repairStatus: false };
@@ -258,6 +271,18 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
           assert.match(lines.join("\n"), new RegExp(`^warning.*Bucket ${bucketOf(state)} .*remain`, "m"));
         });
       }
+    }
+
+    for (const mayRead of [true, false]) {
+      it(`names a Bucket that has the name of its class, ${mayRead ? "with" : "without"} the ClusterRole`, async () => {
+        env.controller.release = "d904c62";
+        if (mayRead) await env.bindClusterReader(namespace);
+        const state = await interrupt("claim status", claims, claim());
+        await claims.delete(state);
+        assert.equal(await isAtStore(state), true);
+        const names = (mayRead ? "" : `bucket-${String(state["uid"])} or `) + bucketOf(state);
+        assert.match(lines.join("\n"), new RegExp(`^warning.*Bucket ${names} .*remain`, "m"));
+      });
     }
 
     it("names no Bucket if it can see that none exists", async () => {

@@ -1,4 +1,5 @@
 import { setTimeout as pause } from "node:timers/promises";
+import { status, type ServiceError } from "@grpc/grpc-js";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { fieldAt, stringAt, stringsAt } from "../../../../provider/kubernetes/fields";
 import { changeMetadata } from "../../../../provider/kubernetes/metadata";
@@ -29,6 +30,12 @@ import type { StandInOperator } from "./stand-in-operator";
  */
 export type Behavior = "normal" | "slow" | "failing" | "stuck" | "racing";
 
+/**
+ * The controller's commit. The manifest of the tag v0.2.2 installs an image of d904c62, which names a Bucket after its
+ * class, and gives up a pass whose status write conflicts.
+ */
+export type Release = "v0.2.2" | "d904c62";
+
 /** The writes of upstream's two programs, each in the order of one pass. */
 const writes = {
   controller: ["Bucket", "claim status", "claim finalizer", "delete Bucket"],
@@ -44,6 +51,8 @@ export type Write = (typeof writes)[Program][number];
 
 /** Ends the pass of a program that has stopped. */
 class Stopped extends Error {}
+/** Ends a pass in which the driver has not deleted the bucket. */
+class Refused extends Error {}
 const untilStopped = (pass: Promise<void>) =>
   pass.catch((error: unknown) => {
     if (!(error instanceof Stopped)) throw error;
@@ -55,11 +64,12 @@ const isReady = (object: KubernetesObject) => fieldAt(object, "status", "bucketR
 
 /**
  * A stand-in for the COSI controller with its sidecar. It calls a real driver. Its objects and faults are those of
- * upstream v0.2.2. It also drives the stand-in for the bucket operator.
+ * upstream v0.2.2, or of the older {@link Release}. It also drives the stand-in for the bucket operator.
  */
 export class StandInController {
   /** Completed driver calls, such as `grant shop/photos-rw`. */
   readonly calls: string[] = [];
+  release: Release = "v0.2.2";
   /** Awaited before the controller adds its finalizer to a claim. */
   beforeFinalizer: (claim: KubernetesObject) => Promise<unknown> = () => Promise.resolve();
   /** Upstream drops a change that arrives during a pass. Versions of a claim that this accepts are ignored. */
@@ -162,8 +172,10 @@ export class StandInController {
       else await this.#operate(object, behavior);
     };
     return untilStopped(this.#locks.run(metadata.uid ?? "", step)).catch(async (error: unknown) => {
-      await this.#event(kind, { metadata }, "Failed", errorText(error)).catch(() => undefined);
-      if (kind !== bucketAccessKind) return;
+      const isRefused = error instanceof Refused;
+      if (!isRefused)
+        await this.#event(kind, { metadata }, "Failed", errorText(error)).catch(() => undefined);
+      if (kind !== bucketAccessKind && !isRefused) return;
       // The sidecar repeats a failed pass with a growing delay.
       void pause(retryMs, undefined, { ref: false }).then(() =>
         this.#reconcile(kind, { metadata }, Math.min(2 * retryMs, 30_000)),
@@ -175,28 +187,39 @@ export class StandInController {
     if (this.drops(claim)) return;
     // The controller skips a ready claim, even if it has never finished its own pass.
     if (!isReady(claim)) await untilStopped(this.#bind(claim, behavior));
-    const name = stringAt(claim, "spec", "existingBucketName") ?? `bucket-${claim.metadata.uid ?? ""}`;
-    const bucket = await this.client.get(bucketKind, { name });
+    const bucket = await this.client.get(bucketKind, { name: this.#bucketNameFor(claim) });
     if (bucket !== undefined) await this.#createBucket(claim, bucket, behavior);
+  }
+
+  #bucketNameFor({ metadata: { uid = "" }, spec }: KubernetesObject): string {
+    const prefix = this.release === "d904c62" ? text(spec, "bucketClassName") : "bucket-";
+    return stringAt(spec, "existingBucketName") ?? prefix + uid;
   }
 
   async #bind(claim: KubernetesObject, behavior: Behavior): Promise<void> {
     const { client } = this;
     const { namespace, name, uid = "" } = claim.metadata;
     const existing = stringAt(claim, "spec", "existingBucketName");
-    const bucketName = existing ?? `bucket-${uid}`;
+    const bucketName = this.#bucketNameFor(claim);
     const bucketClassName = text(claim, "spec", "bucketClassName");
     const binding = { bucketClaim: { namespace, name, uid }, protocols: fieldAt(claim, "spec", "protocols") };
     let bucket = await client.get(bucketKind, { name: bucketName });
     this.#begin("Bucket");
     if (bucket === undefined) {
-      const { driverName, deletionPolicy } = await this.#require(bucketClassKind, bucketClassName);
+      const { driverName, deletionPolicy, parameters } = await this.#require(
+        bucketClassKind,
+        bucketClassName,
+      );
       bucket = await client.create(bucketKind, {
         metadata: { name: bucketName },
-        spec: { ...binding, bucketClassName, driverName, deletionPolicy },
+        spec: { ...binding, bucketClassName, driverName, deletionPolicy, parameters },
       });
     } else await client.patch(bucketKind, bucket.metadata, { spec: binding });
-    if (behavior === "racing") await this.#createBucket(claim, bucket, behavior);
+    if (behavior === "racing" && !isReady(bucket)) {
+      await this.#createBucket(claim, bucket, behavior);
+      // The sidecar's write makes this one conflict, and the next pass skips the ready claim.
+      if (this.release === "d904c62") return;
+    }
     // A claim that names a Bucket becomes ready whether or not the bucket exists.
     this.#begin("claim status");
     await client.patchStatus(bucketClaimKind, claim.metadata, { bucketName, bucketReady: existing !== null });
@@ -212,7 +235,13 @@ export class StandInController {
     this.#begin("create");
     const bucketID =
       stringAt(bucket, "spec", "existingBucketID") ??
-      (await this.#call("create", claim, this.driver.client.create(bucket.metadata.name))).bucketId;
+      (
+        await this.#call(
+          "create",
+          claim,
+          this.driver.client.create(bucket.metadata.name, stringsAt(bucket, "spec", "parameters")),
+        )
+      ).bucketId;
     this.#begin("claim ready");
     await this.client.patchStatus(bucketClaimKind, claim.metadata, { bucketReady: true });
     this.#begin("Bucket finalizer");
@@ -231,13 +260,38 @@ export class StandInController {
       if (await this.client.delete(bucketKind, bucket.metadata)) return;
     }
     this.#begin("delete");
-    if (text(bucket, "spec", "deletionPolicy") === "Delete")
-      await this.#call("delete", claim, this.driver.client.delete(text(bucket, "status", "bucketID")));
+    await this.#deleteAccessesOf(claim);
+    if (text(bucket, "spec", "deletionPolicy") === "Delete") await this.#deleteData(claim, bucket);
     this.#begin("release claim");
     // Upstream releases the claim first. This order keeps the tests from racing with the Bucket's end.
     if (this.#stopsBefore !== "release Bucket") await this.#setFinalizers(bucketKind, bucket);
     await this.#releaseClaim(bucket);
     this.#begin("release Bucket");
+  }
+
+  /** The sidecar does this in every attempt to delete the bucket, so it also ends the accesses that were created since. */
+  async #deleteAccessesOf({ metadata: { namespace = "", name } }: KubernetesObject): Promise<void> {
+    for (const access of await this.client.list(bucketAccessKind, { namespace })) {
+      if (text(access, "spec", "bucketClaimName") === name)
+        await this.client.delete(bucketAccessKind, access.metadata);
+    }
+  }
+
+  /** The sidecar reports a failure on the Bucket, in the words of Go's gRPC client, and tries again. */
+  async #deleteData(claim: KubernetesObject, bucket: KubernetesObject): Promise<void> {
+    const deleted = this.driver.client.delete(
+      text(bucket, "status", "bucketID"),
+      stringsAt(bucket, "spec", "parameters"),
+    );
+    await this.#call("delete", claim, deleted).catch(async (error: unknown) => {
+      const { code, details } = error as ServiceError;
+      const name = status[code]
+        .toLowerCase()
+        .replace(/(?:^|_)(.)/g, (_, letter: string) => letter.toUpperCase());
+      const message = `failed to delete bucket: rpc error: code = ${name} desc = ${details}`;
+      await this.#event(bucketKind, bucket, "FailedDeleteBucket", message);
+      throw new Refused();
+    });
   }
 
   async #releaseClaim({ spec }: KubernetesObject): Promise<void> {
@@ -386,6 +440,7 @@ export class StandInController {
       type: "Warning",
       reason,
       message,
+      lastTimestamp: new Date().toISOString().replace(/\.\d+/, ""),
     });
   }
 }
