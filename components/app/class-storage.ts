@@ -31,6 +31,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       spec: { bucketClassName, protocols: ["S3"] },
       protectData: args.protectData,
       repairStatus: args.repairStatus,
+      __accessClassName: accessClassName,
     },
     { ...childOptions(scope, "protectData"), aliases: otherSources("bucketClassName") },
   );

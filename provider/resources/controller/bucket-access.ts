@@ -16,10 +16,20 @@ import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
 import { overwrittenStatus } from "./claim-diagnosis";
 import { ClaimRepair, isBucketReady } from "./claim-repair";
-import { ifAllowed, type ControlledKind, type Observation } from "./kind";
+import { requireAdmitted, requireFreeNames } from "./creation-checks";
+import { desiredObject } from "./desired-object";
+import {
+  ifAllowed,
+  requireSource,
+  type ControlledKind,
+  type Observation,
+  type Operation,
+  type Replacement,
+} from "./kind";
 import { releaseCommand } from "./kubectl";
 import { controlledProvider } from "./lifecycle";
-import type { Provisioned } from "./state";
+import { pendingDeletionSteps, requireClaimNotTerminating } from "./pending-deletion";
+import type { ControlledInputs, Provisioned } from "./state";
 
 const secretName = (access: KubernetesObject) => stringAt(access, "spec", "credentialsSecretName") ?? "";
 
@@ -77,33 +87,8 @@ const model: ControlledKind = {
     secretName: secretName(object),
   }),
 
-  async beforeCreate({ client, warnings }, access, accessClass) {
-    if (accessClass === undefined) return;
-    const prefix = `${describe(bucketAccessKind, access.metadata)}: ${describe(bucketAccessClassKind, accessClass.metadata)}`;
-    if (
-      accessClass["authenticationType"] === "IAM" &&
-      stringAt(access, "spec", "serviceAccountName") === null
-    ) {
-      throw new CosiError("InvalidArgument", `${prefix} uses IAM authentication. Set serviceAccountName.`);
-    }
-    const name = stringAt(await getClaim(client, access), "status", "bucketName");
-    const bucket = name === null ? undefined : await ifAllowed(client.get(bucketKind, { name }));
-    if (bucket === null) {
-      warnings.skipped({
-        check: `that ${describe(bucketAccessClassKind, accessClass.metadata)} has the bucket's driver`,
-        needs: ["get", bucketKind],
-        risk: "With another driver, the access fails only after timeoutSeconds.",
-        isGeneral: true,
-      });
-    }
-    const bucketDriver = stringAt(bucket, "spec", "driverName");
-    const classDriver = stringAt(accessClass, "driverName") ?? "";
-    if (bucketDriver === null || sameDriverName(bucketDriver, classDriver)) return;
-    throw new CosiError(
-      "ClassDriverMismatch",
-      `${prefix} uses driver "${classDriver}", but the bucket uses "${bucketDriver}". Use a class of the same driver.`,
-    );
-  },
+  beforeCreate: requireGrantable,
+  beforeReplace: requireGrantable,
 
   // The controller can overwrite the status of a claim that was already ready, and the sidecar then grants nothing.
   repair(operation, access, { namespace, claimUid: uid = "" }) {
@@ -165,6 +150,84 @@ const model: ControlledKind = {
     return `the driver cannot ${failure} the access, or its sidecar is not running.`;
   },
 };
+
+async function requireGrantable(
+  { client, warnings }: Operation,
+  access: KubernetesObject,
+  accessClass: KubernetesObject | undefined,
+): Promise<void> {
+  const claim = await getClaim(client, access);
+  if (claim === undefined) throw missingClaimError(access);
+  // The sidecar would grant the access, and delete it in its next attempt to delete the bucket.
+  requireClaimNotTerminating(claim);
+  if (accessClass === undefined) return;
+  const name = stringAt(claim, "status", "bucketName");
+  const bucket = name === null ? undefined : await ifAllowed(client.get(bucketKind, { name }));
+  if (bucket === null) {
+    warnings.skipped({
+      check: `that ${describe(bucketAccessClassKind, accessClass.metadata)} has the bucket's driver`,
+      needs: ["get", bucketKind],
+      risk: "With another driver, the access fails only after timeoutSeconds.",
+      isGeneral: true,
+    });
+  }
+  requireSuitableClass(access, accessClass, stringAt(bucket, "spec", "driverName"));
+}
+
+/**
+ * Checks the access of an AppBucket before its claim is replaced. Pulumi deletes that access with the claim, and passes
+ * its new inputs only afterwards.
+ *
+ * @param bucketClass The class of the new claim, or `undefined` if it may not be read.
+ */
+export async function requireAppAccessReplaceable(
+  operation: Operation,
+  bucketClass: KubernetesObject | undefined,
+  { olds, news, accessClassName }: Replacement,
+): Promise<void> {
+  if (accessClassName === undefined) return;
+  const accessOf = (claim: ControlledInputs) => {
+    const spec = {
+      bucketClaimName: claim.name,
+      bucketAccessClassName: accessClassName,
+      credentialsSecretName: `${claim.name}-cosi`,
+      protocol: "S3",
+    };
+    return desiredObject({ ...claim, spec }, 0);
+  };
+  const access = accessOf(news);
+  await requireAdmitted(operation, bucketAccessKind, access, olds.namespace);
+  const accessClass = await requireSource(operation.client, model, access);
+  if (accessClass !== undefined)
+    requireSuitableClass(access, accessClass, stringAt(bucketClass, "driverName"));
+  await requireFreeNames(operation.client, model, access, accessOf(olds));
+}
+
+/** @param bucketDriver `null` if it is unknown. */
+function requireSuitableClass(
+  access: KubernetesObject,
+  accessClass: KubernetesObject,
+  bucketDriver: string | null,
+): void {
+  const prefix = `${describe(bucketAccessKind, access.metadata)}: ${describe(bucketAccessClassKind, accessClass.metadata)}`;
+  if (accessClass["authenticationType"] === "IAM" && stringAt(access, "spec", "serviceAccountName") === null)
+    throw new CosiError("InvalidArgument", `${prefix} uses IAM authentication. Set serviceAccountName.`);
+  const classDriver = stringAt(accessClass, "driverName") ?? "";
+  if (bucketDriver === null || sameDriverName(bucketDriver, classDriver)) return;
+  throw new CosiError(
+    "ClassDriverMismatch",
+    `${prefix} uses driver "${classDriver}", but the bucket uses "${bucketDriver}". Use a class of the same driver.`,
+  );
+}
+
+function missingClaimError({ metadata, spec }: KubernetesObject): CosiError {
+  const claim = { namespace: metadata.namespace, name: stringAt(spec, "bucketClaimName") ?? "" };
+  return new CosiError(
+    "ObjectMissing",
+    `${describe(bucketClaimKind, claim)} no longer exists, so ${describe(bucketAccessKind, metadata)} was not created. ` +
+      `Run \`pulumi up --refresh\`. If the claim's deletion was pending, see ${pendingDeletionSteps}.`,
+  );
+}
 
 function getClaim(
   client: KubernetesClient,

@@ -12,6 +12,7 @@ import { observedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { nonEmpty } from "../../util/values";
 import { storeBucketName } from "../bucket-access/store-bucket-name";
+import { requireAppAccessReplaceable } from "./bucket-access";
 import { whyUndeleted, whyUnready } from "./claim-diagnosis";
 import {
   bucketName,
@@ -25,6 +26,7 @@ import {
 } from "./claim-repair";
 import { ifAllowed, type ControlledKind, type Observation, type Operation } from "./kind";
 import { controlledProvider } from "./lifecycle";
+import { remainingObjects, requireClaimNotTerminating } from "./pending-deletion";
 import type { ControlledOutputs, Provisioned } from "./state";
 
 /** Release 0.3.0 wrote the ID to Secrets. Where that can be a name, they must not change. */
@@ -127,6 +129,17 @@ const model: ControlledKind = {
       );
     }
   },
+
+  async beforeReplace(operation, claim, source, replacement) {
+    const { olds, news } = replacement;
+    // The replaced claim is still bound to its own static Bucket.
+    if (olds.spec["existingBucketName"] !== news.spec["existingBucketName"])
+      await model.beforeCreate(operation, claim, source, news);
+    await requireAppAccessReplaceable(operation, source, replacement);
+  },
+
+  requireNotTerminating: requireClaimNotTerminating,
+  deletionObstacle: remainingObjects,
 
   repair: (operation, claim, { namespace, uid, ready }, origin) =>
     new ClaimRepair(operation, {

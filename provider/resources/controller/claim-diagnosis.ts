@@ -12,6 +12,7 @@ import {
 } from "./claim-repair";
 import type { Observation, Operation } from "./kind";
 import { patchCommand, releaseCommand } from "./kubectl";
+import { pendingDeletionSteps } from "./pending-deletion";
 
 const setReady = ({ metadata }: KubernetesObject, bucketReady: boolean) =>
   patchCommand(bucketClaimKind, metadata, { status: { bucketReady } });
@@ -69,7 +70,8 @@ export async function overwrittenStatus(
 /** Explains why a terminating BucketClaim remains. The sidecar releases it only while it deletes the Bucket. */
 export function whyUndeleted({ object: claim, bucket }: Observation): string {
   const failure =
-    "the driver cannot delete the bucket (it may not be empty), or the controller or sidecar is not running.";
+    "the driver cannot delete the bucket (it may not be empty), or the controller or sidecar is not running. " +
+    `For a bucket that has objects, see ${pendingDeletionSteps}.`;
   if (!hasControllerFinalizer(claim)) return "another finalizer holds the claim.";
   const name = bucketName(claim) ?? "";
   const missed =

@@ -67,6 +67,20 @@ export interface Repair {
   stop(): Promise<void>;
 }
 
+/** A change that deletes an object before it creates the successor. */
+export interface Replacement {
+  readonly olds: ControlledOutputs;
+  readonly news: ControlledInputs;
+  /** The class of an AppBucket's own access, which is replaced with its claim. */
+  readonly accessClassName: string | undefined;
+}
+
+/** An Event of Kubernetes. */
+export interface ReportedEvent {
+  readonly reason: string;
+  readonly message: string;
+}
+
 /** The parts of controller mode that differ by kind. */
 export interface ControlledKind {
   readonly kind: KubernetesKind;
@@ -80,6 +94,14 @@ export interface ControlledKind {
   read(observation: Observation, state: ControlledOutputs): Provisioned;
   /** Explains why the object is not ready or, if it is terminating, not deleted. */
   likelyCause(observation: Observation, operation: Operation): string | Promise<string>;
+  /**
+   * Explains a deletion that waiting cannot finish. The explanation replaces the whole diagnosis.
+   *
+   * @param events Those of the object's bucket, oldest first.
+   */
+  deletionObstacle?(observation: Observation, events: readonly ReportedEvent[]): string | undefined;
+  /** Throws if the object is being deleted and the general advice for that does not apply. */
+  requireNotTerminating?(object: KubernetesObject): void;
   /** Warns about the inputs of a new object. Runs in previews, without a cluster. */
   checkNew?(inputs: ControlledInputs, warnings: Warnings): void;
   /** @param source `undefined` if it may not be read. */
@@ -89,6 +111,13 @@ export interface ControlledKind {
     source: KubernetesObject | undefined,
     inputs: ControlledInputs,
   ): void | Promise<void>;
+  /** The part of `beforeCreate` that is valid while the replaced object still exists. */
+  beforeReplace(
+    operation: Operation,
+    successor: KubernetesObject,
+    source: KubernetesObject | undefined,
+    replacement: Replacement,
+  ): Promise<void>;
   repair?(
     operation: Operation,
     object: KubernetesObject,

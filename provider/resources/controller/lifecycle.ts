@@ -2,16 +2,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import { addressOutput } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { takenNameAdvice } from "../../kubernetes/delete-advice";
-import { fieldAt } from "../../kubernetes/fields";
 import { isDeletableBy, requireNameAvailable } from "../../kubernetes/foreign-object";
 import { KubernetesError } from "../../kubernetes/kubernetes-error";
 import { changeMetadata, changeObject, requireNotTerminating, requireUid } from "../../kubernetes/metadata";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
-import { belongsToOtherStack, resourceAnnotation, stackIdOf } from "../../kubernetes/ownership";
+import { stackIdOf } from "../../kubernetes/ownership";
 import { refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { targetOutput } from "../../kubernetes/target";
-import { waitForObject } from "../../kubernetes/wait";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
@@ -36,13 +33,14 @@ import { controllerPolicy, decideDeletion } from "../../deletion/decision";
 import { errorText } from "../../util/error-text";
 import { CosiError } from "../../util/errors";
 import { split } from "../../util/select";
-import { canonical, secretOutput, digest } from "../../util/values";
+import { secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/rotation";
 import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
 import { grantedClassOf, withEditedClass } from "./class-drift";
+import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import {
   requireServedVersion,
@@ -64,8 +62,6 @@ import {
   type WaitingObject,
 } from "./state";
 import { Warnings } from "./warnings";
-
-const garbageCollectionMs = 60_000;
 
 /** Builds the provider of one kind. It writes only the object's spec and metadata (OS1-082, OBC-108). */
 export function controlledProvider(
@@ -125,7 +121,7 @@ class Lifecycle {
     const account = this.#use({ ...inputs, objectName: desired.metadata.name });
     const { announce, ...keys } = await inheritWaitingKeys(this.ctx, account);
     const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
-    const existing = await this.#resumeOrAdopt(observer.client, inputs, desired);
+    const existing = await this.#resumeOrAdopt(observer, inputs, desired);
     const { object, source } =
       existing === undefined
         ? await this.#createObject(observer, inputs, desired)
@@ -393,36 +389,12 @@ class Lifecycle {
 
   /** Returns the object of an interrupted run, or the object to adopt. */
   async #resumeOrAdopt(
-    client: KubernetesClient,
+    observer: Observer,
     inputs: ControlledInputs,
     desired: KubernetesObject,
   ): Promise<KubernetesObject | undefined> {
-    const { kind } = this.model;
-    const found = await client.get(kind, desired.metadata);
-    if (found === undefined) return undefined;
-    const name = describe(kind, found.metadata);
-    if (stackIdOf(found) !== undefined || belongsToOtherStack(found, inputs)) {
-      // An object that survives a forced replacement can be annotated with the component's former name.
-      const isKept = this.ctx.objectUsage.isUsed(identity(found).uid);
-      const resource =
-        (isKept ? found.metadata.annotations?.[resourceAnnotation] : undefined) ?? inputs.resource;
-      await requireNameAvailable(this.ctx.identity, client, kind, found.metadata, [{ ...inputs, resource }]);
-    } else if (inputs.adopt !== true) {
-      throw new CosiError(
-        "ForeignObject",
-        `${name} already exists. Set adopt: true to use it, or choose another name.`,
-      );
-    }
-    for (const key of Object.keys(inputs.spec).filter((field) => field !== "additionalConfig")) {
-      const live = canonical(fieldAt(found, "spec", key));
-      // Protocols are spelled in either case.
-      if (live.toLowerCase() === canonical(fieldAt(desired, "spec", key)).toLowerCase()) continue;
-      throw new CosiError(
-        "SpecMismatch",
-        `${name} exists with spec.${key} ${live}. Use that value in the program.`,
-      );
-    }
-    return this.#apply(client, found, desired);
+    const found = await findReusable(observer, this.model, inputs, desired);
+    return found && this.#apply(observer.client, found, desired);
   }
 
   async #createObject(
@@ -451,7 +423,7 @@ class Lifecycle {
       });
     }
     await model.beforeCreate(observer, desired, source, inputs);
-    await this.#requireFreeNames(client, desired);
+    await requireFreeNames(client, model, desired);
     try {
       return { object: await client.create(model.kind, desired), source };
     } catch (error) {
@@ -464,29 +436,9 @@ class Lifecycle {
       }
       // The request may have succeeded although its response was lost.
       const created =
-        error.rejected && !error.conflict ? undefined : await this.#resumeOrAdopt(client, inputs, desired);
+        error.rejected && !error.conflict ? undefined : await this.#resumeOrAdopt(observer, inputs, desired);
       if (created === undefined) throw error;
       return { object: created, source };
-    }
-  }
-
-  /** Controllers do not check who owns a Secret. They would overwrite it, or delete it along with the object. */
-  async #requireFreeNames(client: KubernetesClient, desired: KubernetesObject): Promise<void> {
-    const isLeftover = (live: KubernetesObject | undefined) =>
-      live?.metadata.ownerReferences?.some(
-        ({ kind, name }) => kind === this.model.kind.kind && name === desired.metadata.name,
-      ) === true;
-    for (const related of this.model.generated(desired)) {
-      const deadline = Date.now() + garbageCollectionMs;
-      const found = await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline);
-      if (found === undefined) continue;
-      const claimant = { ...this.model.kind, name: desired.metadata.name };
-      throw new CosiError(
-        "ForeignObject",
-        `${describe(related.kind, related)} already exists, and the controller needs that name for ` +
-          `${describe(this.model.kind, desired.metadata)}. ` +
-          (await takenNameAdvice(client, related.kind, found, claimant, "Choose another name")),
-      );
     }
   }
 
@@ -499,6 +451,7 @@ class Lifecycle {
     const { kind } = this.model;
     const change = (live: KubernetesObject) => {
       requireUid(kind, live.metadata, live, found.metadata.uid);
+      this.model.requireNotTerminating?.(live);
       requireNotTerminating(kind, live.metadata, live);
       if (stackIdOf(live) !== stackIdOf(found) && stackIdOf(live) !== stackIdOf(desired)) {
         throw new CosiError(

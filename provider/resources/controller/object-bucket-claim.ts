@@ -102,6 +102,12 @@ const model: ControlledKind = {
     );
   },
 
+  // The other checks would take the ObjectBucket of the replaced claim for another claim's.
+  async beforeReplace(operation, claim, _storageClass, { olds, news }) {
+    if (objectBucketName(claim) !== objectBucketName({ metadata: olds }))
+      await requireFreeObjectBucket(operation, claim, news);
+  },
+
   async afterUpdate({ client, warnings, deadline }, { object, bucket, generated: [secret] }, olds) {
     const [before, config] = [withoutEmptySettings(configOf(olds)), withoutEmptySettings(configOf(object))];
     if (sameValue(before, config) || (bucket && isApplied(bucket, object))) return false;

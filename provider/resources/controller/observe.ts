@@ -13,6 +13,7 @@ import {
   type Operation,
   type Origin,
   type RelatedObject,
+  type ReportedEvent,
 } from "./kind";
 import type { ControlledInputs, ControlledOutputs } from "./state";
 import type { Warnings } from "./warnings";
@@ -128,7 +129,8 @@ export class Observer implements Operation {
       );
     }, 1000);
     const explain = async () => {
-      this.ctx.log.info([`Still waiting for ${goal}.`, ...(await this.#diagnose(object))].join("\n  "));
+      const { lines } = await this.#diagnose(object);
+      this.ctx.log.info([`Still waiting for ${goal}.`, ...lines].join("\n  "));
     };
     // The wait itself reports API errors.
     const explanation = setTimeout(() => void explain().catch(() => undefined), explainAfterMs);
@@ -139,22 +141,23 @@ export class Observer implements Operation {
       clearInterval(timer);
       clearTimeout(explanation);
     }
+    const diagnosis = await this.#diagnose(object);
     const lines = [
       `Timed out after ${this.#timeoutSeconds} s waiting for ${goal}.`,
-      ...(await this.#diagnose(object)),
-      "Run the command again to keep waiting, or raise timeoutSeconds.",
+      ...diagnosis.lines,
+      ...(diagnosis.isBlocked ? [] : ["Run the command again to keep waiting, or raise timeoutSeconds."]),
     ];
     throw new CosiError("ControllerTimeout", this.ctx.log.secrets.apply(lines.join("\n")));
   }
 
   /** OS1-085, OBC-110: explains a timeout with the object's status, its class and its Events. */
-  async #diagnose(known: KubernetesObject): Promise<string[]> {
+  async #diagnose(known: KubernetesObject): Promise<{ lines: string[]; isBlocked: boolean }> {
     const { client, model } = this;
     const object = (await client.get(model.kind, known.metadata)) ?? known;
     const { namespace = "default", uid = "", finalizers = [], deletionTimestamp } = object.metadata;
     const source = model.source(object);
     const bucket = bucketOf(this.model, object);
-    const [observation, found, ...events] = await Promise.all([
+    const [observation, found, ownEvents, bucketEvents] = await Promise.all([
       this.observe(object),
       ifAllowed(client.get(source.kind, source)),
       this.#events(namespace, `involvedObject.uid=${uid}`),
@@ -166,6 +169,10 @@ export class Observer implements Operation {
           )
         : [],
     ]);
+    const obstacle =
+      deletionTimestamp === undefined ? undefined : model.deletionObstacle?.(observation, bucketEvents ?? []);
+    if (obstacle !== undefined) return { lines: [obstacle], isBlocked: true };
+    const events = [...eventLines(namespace, ownEvents), ...eventLines("default", bucketEvents)];
     const driver =
       stringAt(found, "driverName") ??
       stringAt(found, "provisioner") ??
@@ -180,29 +187,27 @@ export class Observer implements Operation {
       found === undefined && deletionTimestamp === undefined
         ? `${describe(source.kind, source)} does not exist.`
         : await model.likelyCause(observation, this);
-    return [
+    const lines = [
       `Status: ${JSON.stringify(fieldAt(object, "status") ?? {})}`,
       ...(deletionTimestamp === undefined ? [] : [`Finalizers: ${finalizers.join(", ")}`]),
       `${describe(source.kind, source)}: ${sourceState}`,
-      ...(events.flat().length === 0 ? ["Events: none"] : events.flat()),
+      ...(events.length === 0 ? ["Events: none"] : events),
       `Likely cause: ${cause}`,
     ];
+    return { lines, isBlocked: false };
   }
 
-  async #events(namespace: string, fieldSelector: string): Promise<string[]> {
+  /** @returns The oldest Event first, or `null` if they may not be read. */
+  async #events(namespace: string, fieldSelector: string): Promise<ReportedEvent[] | null> {
     const events = await ifAllowed(this.client.list(eventKind, { namespace, fieldSelector }));
-    if (events === null) return [`Events in namespace ${namespace}: not readable`];
+    if (events === null) return null;
     const time = (event: KubernetesObject) =>
       stringAt(event, "lastTimestamp") ?? stringAt(event, "eventTime") ?? "";
-    const lines = [...events]
+    const text = (event: KubernetesObject, field: string) =>
+      (stringAt(event, field) ?? "").replace(/\p{Cc}+/gu, " ");
+    return [...events]
       .sort((a, b) => time(a).localeCompare(time(b)))
-      .map((event) =>
-        `Event ${stringAt(event, "reason") ?? ""}: ${stringAt(event, "message") ?? ""}`.replace(
-          /\p{Cc}+/gu,
-          " ",
-        ),
-      );
-    return [...new Set(lines)].slice(-maxEvents);
+      .map((event) => ({ reason: text(event, "reason"), message: text(event, "message") }));
   }
 
   async #class(claim: KubernetesObject): Promise<Observation["source"]> {
@@ -210,4 +215,9 @@ export class Observer implements Operation {
     const source = this.model.source(claim);
     return ifAllowed(this.client.get(source.kind, source));
   }
+}
+
+function eventLines(namespace: string, events: readonly ReportedEvent[] | null): string[] {
+  if (events === null) return [`Events in namespace ${namespace}: not readable`];
+  return [...new Set(events.map(({ reason, message }) => `Event ${reason}: ${message}`))].slice(-maxEvents);
 }

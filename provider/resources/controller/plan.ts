@@ -22,7 +22,9 @@ import { isAppAccessUrn, isAppBucketUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { warnOfEditedClass } from "./class-drift";
-import { bucketOf, requireSource, type ControlledKind } from "./kind";
+import { requireReplaceable } from "./creation-checks";
+import { bucketOf, type ControlledKind, type Replacement } from "./kind";
+import { Observer } from "./observe";
 import { accountOf } from "./account";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { warnOfGap } from "../../keys/messages";
@@ -130,7 +132,7 @@ export async function diff(
   model: ControlledKind,
   olds: ControlledOutputs,
   news: ControlledInputs,
-  { reason }: DiffStep,
+  { reason, history }: DiffStep,
 ): Promise<pulumi.dynamic.DiffResult> {
   // Before the engine deletes a claim, it diffs the accesses with these inputs unknown.
   if (isUnknown(news.claimUid) && isUnknown(news.spec)) {
@@ -208,7 +210,10 @@ export async function diff(
   } else if (model.bucket !== undefined && !(olds.lost && news.protectData === false)) {
     planClaimReplacement(ctx, model, olds, news, changed);
   }
-  planSourceCheck(ctx, model, olds, news, account.record);
+  if (!rotates) {
+    const accessClassName = history.options.__accessClassName;
+    planPrecondition(ctx, model, { olds, news, accessClassName }, account.record);
+  }
   if (!rotates && olds.credentials !== undefined && !olds.lost) warnOfGap(ctx, pathOf(olds));
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
   return { changes: true, replaces, deleteBeforeReplace: !rotates };
@@ -237,20 +242,22 @@ export function survivesForcedReplacement(
   );
 }
 
-/** The check is deferred until the deletion, because the same update may create the class. */
-function planSourceCheck(
+/** The check is deferred until the first deletion, because the same update may create the namespace or the class. */
+function planPrecondition(
   ctx: RunContext,
   model: ControlledKind,
-  olds: ControlledOutputs,
-  news: ControlledInputs,
+  replacement: Replacement,
   record: AccessRecord,
 ): void {
-  if (containsUnknown([news.spec, news.kubernetes])) return;
-  const desired = { metadata: { namespace: news.namespace, name: news.name }, spec: news.spec };
-  if (sameValue(model.source(desired), model.source({ ...desired, spec: olds.spec }))) return;
-  const precondition = async () =>
-    requireSource(await ctx.clusters.connect(news.kubernetes ?? {}), model, desired);
-  record.expect({ precondition });
+  const { olds, news } = replacement;
+  if (containsUnknown([news.namespace, news.name, news.spec, news.kubernetes])) return;
+  const run = async () => {
+    const client = await ctx.clusters.connect(news.kubernetes ?? {});
+    const observer = new Observer(ctx, client, new Warnings(ctx.log, model.kind, news), model, news);
+    await requireReplaceable(observer, model, replacement);
+  };
+  let result: Promise<void> | undefined;
+  record.expect({ precondition: () => (result ??= run()) });
   ctx.accesses.replaceObject(olds.uid, record);
 }
 

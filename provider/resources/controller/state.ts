@@ -6,7 +6,8 @@ import type { RotationSchedule, WaitingKey } from "../../keys/waiting-key";
 import type { DeleteStep, History, Options } from "../../run/steps";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
-export interface ControlledInputs extends ReplacingInputs, Pick<Options, "workloadSecret"> {
+export interface ControlledInputs
+  extends ReplacingInputs, Pick<Options, "workloadSecret" | "__accessClassName"> {
   mode: "controller";
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */

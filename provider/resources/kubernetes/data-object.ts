@@ -180,6 +180,7 @@ export function dataObjectProvider<
 
     async delete(_id: string, props: Outputs): Promise<void> {
       kind.remember?.(props.data);
+      await ctx.accesses.ofReplacedObject(props.owner.uid)?.precondition?.();
       if (ctx.secretWriters.isWritten(name, props)) return;
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       await kind.hooks?.(props)?.writeStatus?.("deleting");

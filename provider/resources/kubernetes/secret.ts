@@ -72,7 +72,6 @@ export function createProvider(ctx: RunContext) {
 
     async delete(id, props) {
       rememberCredentials(ctx.log, props.data);
-      await ctx.accesses.ofReplacedObject(props.owner.uid)?.precondition?.();
       await written.delete(id, props);
     },
   });

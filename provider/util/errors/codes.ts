@@ -187,7 +187,7 @@ interface KubernetesCodes {
   SecretManaged: never;
   /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
   ObjectMissing: never;
-  /** The object is being deleted. If that was a mistake, [recover it](recovery.md#a-claim-was-deleted-by-mistake). Finishing the deletion applies its deletion policy. */
+  /** The object is being deleted. If that was a mistake, [recover it](recovery.md#a-claim-was-deleted-by-mistake). Finishing the deletion applies its deletion policy. In controller mode, [the platform ends a pending deletion](claims-reference.md#a-deletion-that-stays-pending). */
   ObjectTerminating: never;
   /** The current state of an object does not allow the operation. The message names the object and the fix. */
   ObjectConflict: never;

@@ -33,6 +33,7 @@ import {
 } from "../../../support/models/controller-mode/environment";
 import { assertCode, errorWith } from "../../../support/errors";
 import { ApiProxy } from "../../../support/faults/api-proxy";
+import { deniedText, deny, requireOwnerEntry } from "../../../support/faults/denying-policy";
 import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { failedResource, Lifecycle, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../../support/run";
@@ -405,6 +406,25 @@ describe("controller mode with a stand-in controller", function () {
       const annotations = { [annotation]: proof };
       await env.client.patch(bucketClaimKind, { namespace, name: "photos" }, { metadata: { annotations } });
       await assertRepaired(await claims.update(wire(error.properties), claim()));
+    });
+
+    it("announces no repair that cannot start, and prints the administrator's command instead", async () => {
+      const state = await create(claims, claim());
+      const command = /an administrator runs: kubectl patch bucketclaim photos .*"bucketReady":true/;
+      const assertNotAnnounced = async (cause: string) => {
+        const { message } = await failedResource(claims.update(state, claim(brief)));
+        assertCode(message, "ControllerTimeout", cause, command);
+        assert.doesNotMatch(message, /is repairing|repairs it/);
+      };
+      await env.controller.setBehavior("stuck");
+      const reference = { namespace, name: "photos" };
+      const status = { bucketReady: false, bucketName: "named-by-another-controller" };
+      await env.client.patchStatus(bucketClaimKind, reference, status);
+      await assertNotAnnounced("Pulumi repairs only");
+      await env.client.patchStatus(bucketClaimKind, reference, { bucketName: state["bucketName"] });
+      const violator = { metadata: { namespace, name: "unlabelled" }, spec: { protocols: ["S3"] } };
+      const lift = await requireOwnerEntry(env.client, bucketClaimKind, violator);
+      await assertNotAnnounced(deniedText).finally(lift);
     });
 
     it("is repaired if a readable Bucket is ready", async () => {
@@ -864,6 +884,60 @@ describe("controller mode with a stand-in controller", function () {
     await assert.rejects(accesses.delete(account), errorWith("ClassNotFound", "glod"));
     await assert.rejects(claims.delete(bucket), errorWith("ClassNotFound", "glod"));
     assert.deepEqual(calls(), ["create photos", "grant rw"]);
+  });
+
+  it("deletes nothing for a replacement that could not be created [DATA-015]", async () => {
+    const bucket = await create(claims, claim({}, "safe"));
+    const bound = { claimUid: bucket["uid"] };
+    const account = await create(accesses, access(bound));
+    const logs = await create(obcs, obc({ protectData: false }));
+    const owner = { ...objectBucketClaimKind, name: "logs", uid: logs["uid"] };
+    const settings = { kubernetes: { kubeconfig }, namespace, name: "logs-app", owner, data: {} };
+    const configMap = await create(configMaps, settings);
+    const made = calls();
+
+    const missing = { namespace: "missing", ...brief };
+    await claims.diff(bucket, claim(missing, "safe"));
+    await obcs.diff(logs, obc({ ...missing, protectData: false }));
+    const asksFirst = errorWith("ObjectMissing", /Is "missing" the right namespace\?.* create the namespace/);
+    await assert.rejects(accesses.delete(account), asksFirst);
+    await assert.rejects(configMaps.delete(configMap), asksFirst);
+    await assert.rejects(obcs.delete(logs), asksFirst);
+
+    nextRun();
+    await accesses.diff(
+      account,
+      access({ ...bound, spec: { ...readRecord(access()["spec"]), credentialsSecretName: "logs" } }),
+    );
+    await assert.rejects(
+      accesses.delete(account),
+      errorWith("ForeignObject", "ObjectBucketClaim logs owns it"),
+    );
+
+    nextRun();
+    await env.client.create(bucketClaimKind, {
+      metadata: { namespace, name: "taken" },
+      spec: { protocols: ["S3"] },
+    });
+    await claims.diff(bucket, claim({ name: "taken" }, "safe"));
+    await assert.rejects(accesses.delete(account), errorWith("ForeignObject", "taken already exists"));
+
+    nextRun();
+    const lift = await deny(env.client, "CREATE", bucketClaimKind, { namespace, name: "denied" });
+    await claims.diff(bucket, claim({ name: "denied" }, "safe"));
+    await assert.rejects(accesses.delete(account), errorWith("KubernetesRejected", deniedText)).finally(lift);
+    assert.deepEqual(calls(), made);
+  });
+
+  it("moves a claim to a namespace that the same update creates", async () => {
+    const bucket = await create(claims, claim({}, "safe"));
+    const moved = claim({ namespace: `${namespace}-new` }, "safe");
+    await claims.diff(bucket, moved);
+    const deleted = claims.delete(bucket);
+    while (!lines.join().includes("in case this program sets it up")) await pause(20);
+    await env.cluster.createNamespace(`${namespace}-new`);
+    await deleted;
+    assert.equal((await claims.create(moved)).outputs["ready"], true);
   });
 
   it("keeps a rotated key while the workload's Secret contains it", async () => {

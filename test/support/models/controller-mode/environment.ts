@@ -68,6 +68,38 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
   const controller = new StandInController(client, driver, real ? undefined : standInOperator);
   await controller.start(kubeconfig);
 
+  async function bindRole(user: string, namespace: string, rules: readonly object[]): Promise<void> {
+    const metadata = { namespace, name: user === namespace ? "team" : user };
+    await client.create(kind("Role"), { metadata, rules });
+    await client.create(kind("RoleBinding"), {
+      metadata,
+      roleRef: { apiGroup, kind: "Role", name: metadata.name },
+      subjects: [{ apiGroup, kind: "User", name: user }],
+    });
+  }
+
+  /** Applies the shipped ClusterRole, and binds it to a user. That of `namespacedUser` has the namespace's name. */
+  async function bindClusterReader(user: string): Promise<void> {
+    const file = path.join(__dirname, "../../../../rbac/cluster-reader.yaml");
+    const role = loadYaml<KubernetesObject>(fs.readFileSync(file, "utf8"));
+    const { name } = role.metadata;
+    if ((await client.get(kind("ClusterRole"), { name })) === undefined)
+      await client.create(kind("ClusterRole"), role);
+    await client.create(kind("ClusterRoleBinding"), {
+      metadata: { name: user },
+      roleRef: { apiGroup, kind: "ClusterRole", name },
+      subjects: [{ apiGroup, kind: "User", name: user }],
+    });
+  }
+
+  function kubeconfigOf(user: string): string {
+    const config = JSON.parse(fs.readFileSync(kubeconfig, "utf8")) as { users: { user: object }[] };
+    const users = config.users.map((entry) => ({ ...entry, user: { ...entry.user, as: user } }));
+    const file = path.join(store.folder, `kubeconfig-${user}`);
+    fs.writeFileSync(file, JSON.stringify({ ...config, users }), { mode: 0o600 });
+    return file;
+  }
+
   return {
     cluster,
     client,
@@ -95,7 +127,6 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
 
     /** Returns the kubeconfig path of a user who can manage claims and accesses, and read Secrets and ConfigMaps, in one namespace. */
     async namespacedUser(namespace: string, read = ["get", "list", "watch"]): Promise<string> {
-      const metadata = { namespace, name: "team" };
       const rules = [
         {
           apiGroups: ["objectstorage.k8s.io", "objectbucket.io"],
@@ -104,32 +135,27 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
         },
         { apiGroups: [""], resources: ["secrets", "configmaps"], verbs: read },
       ];
-      await client.create(kind("Role"), { metadata, rules });
-      await client.create(kind("RoleBinding"), {
-        metadata,
-        roleRef: { apiGroup, kind: "Role", name: "team" },
-        subjects: [{ apiGroup, kind: "User", name: namespace }],
-      });
-      const config = JSON.parse(fs.readFileSync(kubeconfig, "utf8")) as { users: { user: object }[] };
-      const users = config.users.map((entry) => ({ ...entry, user: { ...entry.user, as: namespace } }));
-      const file = path.join(store.folder, `kubeconfig-${namespace}`);
-      fs.writeFileSync(file, JSON.stringify({ ...config, users }), { mode: 0o600 });
-      return file;
+      await bindRole(namespace, namespace, rules);
+      return kubeconfigOf(namespace);
     },
 
-    /** Applies the shipped ClusterRole, and binds it to the user of `namespacedUser`. */
-    async bindClusterReader(namespace: string): Promise<void> {
-      const file = path.join(__dirname, "../../../../rbac/cluster-reader.yaml");
-      const role = loadYaml<KubernetesObject>(fs.readFileSync(file, "utf8"));
-      const { name } = role.metadata;
-      if ((await client.get(kind("ClusterRole"), { name })) === undefined)
-        await client.create(kind("ClusterRole"), role);
-      await client.create(kind("ClusterRoleBinding"), {
-        metadata: { name: namespace },
-        roleRef: { apiGroup, kind: "ClusterRole", name },
-        subjects: [{ apiGroup, kind: "User", name: namespace }],
-      });
+    /** Returns the kubeconfig path of a user with all the rights that docs/permissions.md lists for a team. */
+    async teamUser(user: string, namespaces: readonly string[]): Promise<string> {
+      const manage = ["get", "list", "watch", "create", "patch", "delete"];
+      const events = { apiGroups: [""], resources: ["events"], verbs: ["list"] };
+      const rules = [
+        { apiGroups: ["objectstorage.k8s.io"], resources: ["bucketclaims", "bucketaccesses"], verbs: manage },
+        { apiGroups: [""], resources: ["secrets"], verbs: manage },
+        { apiGroups: [""], resources: ["pods"], verbs: ["list"] },
+        events,
+      ];
+      for (const namespace of namespaces) await bindRole(user, namespace, rules);
+      await bindRole(user, "default", [events]);
+      await bindClusterReader(user);
+      return kubeconfigOf(user);
     },
+
+    bindClusterReader,
 
     async stop(): Promise<void> {
       await controller.setBehavior("stuck");
