@@ -21,6 +21,17 @@ jobs:
     env:
       STACK: prod
     steps:
+      # GitHub offers every branch and tag for a manual run, including those that nobody has reviewed.
+      - name: Branch
+        if: github.event_name == 'workflow_dispatch'
+        env:
+          REF: ${{ github.ref }}
+          DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        run: |
+          if [ "$REF" != "refs/heads/$DEFAULT_BRANCH" ]; then
+            echo "::error::A manual run must use the default branch. Run the workflow again from $DEFAULT_BRANCH."
+            exit 1
+          fi
       - uses: actions/checkout@v5
         with:
           fetch-depth: 0

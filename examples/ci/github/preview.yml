@@ -4,12 +4,17 @@ on:
   pull_request:
     # The description can accept a deletion, so an edit repeats the review.
     types: [opened, edited, synchronize, reopened]
+  merge_group:
 permissions: {}
 concurrency:
-  group: preview-${{ github.event.pull_request.number }}
+  # Each entry of a merge queue has its own ref, so that entries do not cancel each other.
+  group: preview-${{ github.event.pull_request.number || github.ref }}
   cancel-in-progress: true
 jobs:
   preview:
+    # A merge queue waits for every required check. Its pull requests have passed the review already, so the job is
+    # skipped there, which GitHub counts as a pass.
+    if: github.event_name != 'merge_group'
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     permissions:

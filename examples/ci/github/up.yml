@@ -1,12 +1,19 @@
-# Saves and reviews a plan after each merge, then applies exactly that plan once the environment is approved.
+# Saves and reviews a plan after each merge, then applies exactly that plan. If the environment has required reviewers,
+# they approve it first. A plan that loses data fails, unless someone starts the workflow by hand and names the bucket.
 # The driver runs on the runner, with `credentialsFromEnv: "STORE"` or `"DB"`. Only the last step has those credentials.
 name: up
 on:
   push:
     branches: [main]
+  workflow_dispatch:
+    inputs:
+      allow_data_loss:
+        description: Buckets and databases that may lose data, separated by commas
+        type: string
 permissions: {}
+# GitHub keeps one waiting run per group. With the ref in its name, a run on another branch cannot cancel a deployment.
 concurrency:
-  group: up-prod
+  group: up-prod-${{ github.ref }}
 jobs:
   plan:
     runs-on: ubuntu-24.04
@@ -16,6 +23,17 @@ jobs:
     env:
       STACK: prod
     steps:
+      # GitHub offers every branch and tag for a manual run, including those that nobody has reviewed.
+      - name: Branch
+        if: github.event_name == 'workflow_dispatch'
+        env:
+          REF: ${{ github.ref }}
+          DEFAULT_BRANCH: ${{ github.event.repository.default_branch }}
+        run: |
+          if [ "$REF" != "refs/heads/$DEFAULT_BRANCH" ]; then
+            echo "::error::A manual run must use the default branch. Run the workflow again from $DEFAULT_BRANCH."
+            exit 1
+          fi
       - uses: actions/checkout@v5
         with:
           persist-credentials: false
@@ -43,10 +61,22 @@ jobs:
       - name: Plan
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
-        # To accept a disruption, add --allow with the workload or the account that the summary names.
+          NAMES: ${{ inputs.allow_data_loss }}
+        # To accept a disruption, add another --allow with the workload or the account that the summary names.
         run: |
-          node_modules/.bin/pulumi-cosi review --fail-on workload-disrupted \
-            -- --stack "$STACK" --save-plan "$RUNNER_TEMP/plan.json" >> "$GITHUB_STEP_SUMMARY"
+          # Each name gets the prefix data-loss:, so that it exempts no other kind of finding.
+          allow=$(node -p '
+            const names = process.env.NAMES?.match(/[^\s,]+/g) ?? [];
+            names.map((name) => name.replace(/^(data-loss:)?/, "data-loss:")).join()')
+          code=0
+          node_modules/.bin/pulumi-cosi review --fail-on data-loss,workload-disrupted --allow "$allow" \
+            -- --stack "$STACK" --save-plan "$RUNNER_TEMP/plan.json" > "$RUNNER_TEMP/review.md" || code=$?
+          cat "$RUNNER_TEMP/review.md" >> "$GITHUB_STEP_SUMMARY"
+          if grep -q '^\*\*Storage review failed:.*data loss' "$RUNNER_TEMP/review.md"; then
+            echo '::error::The plan loses data, so nothing was deployed. The summary names each bucket or database.' \
+              'If the loss is deliberate, start this workflow with "Run workflow" and enter those names.'
+          fi
+          exit "$code"
       - uses: actions/upload-artifact@v5
         with:
           name: plan
@@ -56,7 +86,7 @@ jobs:
     needs: plan
     runs-on: ubuntu-24.04
     timeout-minutes: 60
-    # Approvers find the review in the summary of the plan job.
+    # Limit this environment to the default branch. Its reviewers find the review in the summary of the plan job.
     environment: prod
     permissions:
       contents: read

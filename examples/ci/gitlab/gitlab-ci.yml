@@ -25,6 +25,18 @@ default:
 review:
   stage: plan
   rules: [{ if: $CI_PIPELINE_SOURCE == "merge_request_event" }]
+  variables: { GIT_DEPTH: "0" }
+  # GitLab checks out only the source branch. If that branch is older than a deployed bucket, its preview would delete
+  # the bucket. So the job reviews the result of the merge, which it never pushes.
+  before_script:
+    - git fetch --quiet origin "refs/heads/$CI_MERGE_REQUEST_TARGET_BRANCH_NAME"
+    - |
+      if ! git -c user.name=review -c user.email=review@example.invalid merge --quiet --no-edit FETCH_HEAD; then
+        echo "This branch cannot be merged with $CI_MERGE_REQUEST_TARGET_BRANCH_NAME, so it was not reviewed." \
+          'Resolve the conflicts that are listed above, and push again.'
+        exit 1
+      fi
+    - npm ci
   script:
     - if [ -n "$KUBECONFIG_REVIEW" ]; then export KUBECONFIG="$KUBECONFIG_REVIEW"; fi
     - *kubeconfig

@@ -5,6 +5,7 @@ import * as path from "node:path";
 import { setEndpoint, storeCredentials } from "../../../tools/local/example-store";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
+import { administratorOf } from "../../../tools/local/stores/administrator";
 import { provideTool } from "../../../tools/toolchain/toolchain";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { CertificateAuthority } from "../../support/certificate-authority";
@@ -54,15 +55,18 @@ describe("the workflow templates", function () {
   });
 
   it("share a concurrency group only if the newer run deploys everything the cancelled run would have", async () => {
-    const queues = new Map<string, unknown[]>();
+    const queues = new Map<string, object[]>();
     for (const file of workflowFiles()) {
       const { on, group } = (await WorkflowFile.read(path.basename(file))).queue();
       queues.set(group, [...(queues.get(group) ?? []), on]);
     }
     assert.ok([...queues.values()].some((events) => events.length > 1));
     for (const [group, [first, ...more]] of queues) {
-      for (const on of more)
-        assert.deepEqual([first, on], Array(2).fill({ push: { branches: ["main"] } }), group);
+      for (const on of more) {
+        assert.deepEqual(on, first, group);
+        assert.deepEqual(Object.keys(on), ["push", "workflow_dispatch"], group);
+        assert.match(group, /github\.ref/);
+      }
     }
   });
 
@@ -195,6 +199,25 @@ describe("the workflow templates", function () {
         output["Fork"] ?? "",
         /^::error::A pull request from a fork .* push its commits to a branch/,
       );
+    });
+
+    it("deletes a bucket only in a manual run that names it", async () => {
+      const program = fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8");
+      stack.write(program.replace(/^const (photos|access).*\n/gm, "").replace(/^export .*\n/gm, ""));
+      const buckets = () => administratorOf(store).buckets();
+      const before = await buckets();
+      const merged = await run("up.yml", storeKeys);
+      assert.deepEqual([merged.failed, await buckets()], ["Plan", before]);
+
+      const [, name = ""] = /bucket (\S+) is deleted/.exec(merged.summary) ?? [];
+      const { failed, output } = await run("up.yml", {
+        ...storeKeys,
+        "github.event_name": "workflow_dispatch",
+        "github.ref": "refs/heads/main",
+        "inputs.allow_data_loss": name,
+      });
+      assert.equal(failed, undefined, JSON.stringify(output));
+      assert.deepEqual([...(await buckets()), name].sort(), before.toSorted());
     });
 
     it("connects to a driver with the runner's TLS certificate, and copies the key to no other file", async () => {

@@ -6,10 +6,23 @@ import { load } from "js-yaml";
 
 const folder = path.join(__dirname, "..", "..", "..", "examples", "ci", "github");
 
-/** The script of a job of the GitLab template. */
-export function gitLabScript(job: "review" | "plan" | "apply" | "rotate"): string {
+type GitLabJobName = "review" | "plan" | "apply" | "rotate";
+
+interface GitLabJob {
+  readonly variables?: Readonly<Record<string, string>>;
+  readonly before_script?: readonly string[];
+  readonly script: readonly (string | string[])[];
+}
+
+/** A job of the GitLab template, without the template's defaults. */
+export function gitLabJob(job: GitLabJobName): GitLabJob {
   const text = fs.readFileSync(path.join(folder, "..", "gitlab", "gitlab-ci.yml"), "utf8");
-  return (load(text) as Record<typeof job, { script: (string | string[])[] }>)[job].script.flat().join("\n");
+  return (load(text) as Record<GitLabJobName, GitLabJob>)[job];
+}
+
+/** The script of a job of the GitLab template, without its `before_script`. */
+export function gitLabScript(job: GitLabJobName): string {
+  return gitLabJob(job).script.flat().join("\n");
 }
 
 /** Paths of the workflow templates. */
@@ -38,7 +51,7 @@ interface Job extends Conditional {
 }
 
 interface Document {
-  readonly on: unknown;
+  readonly on: object;
   readonly concurrency: { readonly group: string };
   readonly permissions: unknown;
   readonly jobs: Readonly<Record<string, Job>>;
@@ -47,8 +60,9 @@ interface Document {
 /** The repository that the workflows run in. */
 export const repository = "shop/infra";
 
-/** GitHub expands an undefined secret and an empty description to nothing. */
+/** GitHub expands an undefined secret, an absent input and an empty description to nothing. */
 const unset = {
+  "inputs.allow_data_loss": "",
   "secrets.STORE_ADMIN_TOKEN": "",
   "secrets.DB_USER": "",
   "secrets.DB_PASSWORD": "",
@@ -91,8 +105,17 @@ export class WorkflowFile {
   }
 
   /** The triggers and the concurrency group. A newer run cancels the group's pending run. */
-  queue(): { on: unknown; group: string } {
+  queue(): { on: object; group: string } {
     return { on: this.document.on, group: this.document.concurrency.group };
+  }
+
+  job(name: string): Job {
+    return this.document.jobs[name] ?? assert.fail(`there is no job ${name}`);
+  }
+
+  /** The concurrency group of a run. */
+  groupOf(values: Runner["values"]): string {
+    return filled(this.document.concurrency.group, values);
   }
 
   /** The names of the steps that get a secret as the variable of the same name. */
@@ -122,7 +145,14 @@ export class WorkflowFile {
       return found;
     };
     const output: Record<string, string> = {};
-    const known: Record<string, string> = { "github.repository": repository, ...unset, ...values };
+    const known: Record<string, string> = {
+      "github.repository": repository,
+      "github.event.repository.default_branch": "main",
+      // By default, the workflow's first trigger starts the run.
+      "github.event_name": Object.keys(this.document.on)[0] ?? "",
+      ...unset,
+      ...values,
+    };
     const artifacts = fs.mkdtempSync(path.join(files, "artifacts-"));
     for (const [jobName, job] of Object.entries(this.document.jobs)) {
       if (!holds(job, known)) continue;
@@ -180,17 +210,18 @@ function passArtifact(
 
 /** @throws Error for an unsupported expression. */
 function filled(text: string, values: Readonly<Record<string, string>>): string {
-  return text.replace(/\$\{\{ *([\w.]+) *\}\}/g, (_, expression: string) => {
-    const value = values[expression];
-    if (value === undefined) throw new Error(`nothing is known of ${expression}`);
-    return value;
-  });
+  const valueOf = (term: string): string =>
+    /^'(.*)'$/.exec(term)?.[1] ?? values[term] ?? assert.fail(`nothing is known of ${term}`);
+  return text.replace(
+    /\$\{\{ *(.+?) *\}\}/g,
+    (_, expression: string) => expression.split(" || ").map(valueOf).find(Boolean) ?? "",
+  );
 }
 
 /** @throws Error unless the condition compares two known values. */
 function holds({ if: condition }: Conditional, values: Readonly<Record<string, string>>): boolean {
   if (condition === undefined) return true;
-  const [, left, operator, right] = /^([\w.]+) (==|!=) ([\w.]+)$/.exec(condition) ?? [];
+  const [, left, operator, right] = /^([\w.]+) (==|!=) ([\w.']+)$/.exec(condition) ?? [];
   const [one, other] = [left, right].map((name) => filled(`\${{ ${name ?? condition} }}`, values));
   return (one === other) === (operator === "==");
 }
@@ -215,7 +246,7 @@ function bash(
   env: Readonly<Record<string, string | undefined>>,
 ): Promise<{ code: number; text: string }> {
   return new Promise((resolve) => {
-    execFile("bash", ["-e", "-c", script], { cwd, env: { ...env } }, (error, stdout, stderr) => {
+    execFile("bash", ["--norc", "-e", "-c", script], { cwd, env: { ...env } }, (error, stdout, stderr) => {
       const code = error === null ? 0 : typeof error.code === "number" ? error.code : 1;
       resolve({ code, text: stdout + stderr });
     });
