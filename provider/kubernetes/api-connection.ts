@@ -9,7 +9,7 @@ import { CredentialsError, errorCode } from "./kubernetes-error";
 import { runExecPlugin, type IssuedCredentials } from "./exec-plugin";
 import { impersonationHeaders } from "./impersonation";
 import type { Kubeconfig } from "./kubeconfig";
-import { textOf } from "./kubeconfig-content";
+import { isEnabled, textOf } from "./kubeconfig-content";
 import { environmentProxy } from "../util/proxy-environment";
 import { trusting } from "../util/tls-trust";
 import type { Logger } from "../util/logger";
@@ -137,7 +137,7 @@ export class ApiConnections {
               ...optional("proxy-url", proxy?.replace(/^socks5:/i, "socks5h:")),
               // The library requires this flag for plain HTTP.
               "insecure-skip-tls-verify":
-                cluster["insecure-skip-tls-verify"] === true || server.startsWith("http:"),
+                isEnabled(cluster, "insecure-skip-tls-verify") || server.startsWith("http:"),
             },
           },
         ],
@@ -219,7 +219,7 @@ function clusterInfo({ server, cluster }: Kubeconfig): Record<string, unknown> {
   return {
     server,
     ...optional("tls-server-name", textOf(cluster, "tls-server-name")),
-    ...optional("insecure-skip-tls-verify", cluster["insecure-skip-tls-verify"] === true || undefined),
+    ...optional("insecure-skip-tls-verify", isEnabled(cluster, "insecure-skip-tls-verify") || undefined),
     ...optional("proxy-url", textOf(cluster, "proxy-url")),
     config: isRecord(own) ? (own["extension"] ?? null) : null,
   };

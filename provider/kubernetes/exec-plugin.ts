@@ -7,7 +7,7 @@ import { withTimeout } from "../util/timeout";
 import { isRecord, tryParseRecord } from "../util/values";
 import { CredentialsError, errorCode } from "./kubernetes-error";
 import { maskedStderr } from "./exec-stderr";
-import { textOf, type Entry } from "./kubeconfig-content";
+import { isEnabled, textOf, type Entry } from "./kubeconfig-content";
 import type { Logger } from "../util/logger";
 
 /** In characters. Real credentials have a few thousand. */
@@ -66,7 +66,7 @@ export async function runExecPlugin(
 /** The same environment that client-go passes. */
 function environment(exec: Entry, cluster: Entry): NodeJS.ProcessEnv {
   const own = Array.isArray(exec["env"]) ? exec["env"].filter(isRecord) : [];
-  const spec = { ...(exec["provideClusterInfo"] === true ? { cluster } : {}), interactive: false };
+  const spec = { ...(isEnabled(exec, "provideClusterInfo") ? { cluster } : {}), interactive: false };
   const info = { apiVersion: exec["apiVersion"], kind: "ExecCredential", spec };
   return {
     ...process.env,

@@ -61,6 +61,12 @@ export function textOf(entry: Entry, key: string): string | undefined {
   return value === "" ? undefined : value;
 }
 
+/** Reads a boolean field. kubectl reads YAML 1.1, in which `yes` and `on` are true too. Our parser returns them as text. */
+export function isEnabled(entry: Entry, key: string): boolean {
+  const value = entry[key];
+  return value === true || (typeof value === "string" && /^(y|Y|yes|Yes|YES|on|On|ON)$/.test(value));
+}
+
 async function parseYaml(text: string): Promise<unknown> {
   const { load } = await loadLibrary();
   let line: string;
@@ -86,11 +92,11 @@ function entries(
   const named = content[list] ?? [];
   if (!Array.isArray(named)) throw new Error(`it is not valid: ${list} must be a list`);
   const found = new Map<string, Entry>();
-  for (const [index, element] of named.entries()) {
-    const name = isRecord(element) ? textOf(element, "name") : undefined;
-    if (!isRecord(element) || name === undefined) {
-      throw new Error(`it is not valid: ${list}[${index}] has no name`);
-    }
+  for (const [index, item] of named.entries()) {
+    const element: unknown = item ?? {};
+    if (!isRecord(element)) throw new Error(`it is not valid: ${list}[${index}] must be an object`);
+    // As in client-go, an entry without a name is valid, and has the empty name.
+    const name = textOf(element, "name") ?? "";
     const entry = element[key] ?? {};
     if (!isRecord(entry)) throw new Error(`it is not valid: ${key} of ${list}[${index}] must be an object`);
     if (!found.has(name)) found.set(name, resolve(entry));

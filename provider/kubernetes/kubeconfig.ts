@@ -160,7 +160,7 @@ function decode(bytes: Buffer): string {
 
 /** Like kubectl, validates only the selected context. */
 function select(source: string, content: KubeconfigContent, context = content.currentContext): Kubeconfig {
-  const known = `it has the contexts: ${[...content.contexts.keys()].join(", ") || "none"}`;
+  const known = `it has the contexts: ${[...content.contexts.keys()].filter(Boolean).join(", ") || "none"}`;
   if (context === undefined) throw new Error(`it sets no current-context, and no context is given; ${known}`);
   const selected = content.contexts.get(context);
   if (selected === undefined) throw new Error(`it has no context ${JSON.stringify(context)}; ${known}`);
@@ -177,7 +177,7 @@ function select(source: string, content: KubeconfigContent, context = content.cu
     );
   }
   const userName = textOf(selected, "user");
-  const user = userName === undefined ? {} : content.users.get(userName);
+  const user = userName === undefined ? (content.users.get("") ?? {}) : content.users.get(userName);
   if (user === undefined) {
     throw new Error(
       `its context ${JSON.stringify(context)} names the user ${JSON.stringify(userName)}, which it does not have`,

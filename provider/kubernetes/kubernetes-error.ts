@@ -1,6 +1,6 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
 import { CosiError, type ErrorCode } from "../util/errors";
-import { isTlsError } from "../util/tls-trust";
+import { isTlsError, isUntrustedCertificate } from "../util/tls-trust";
 
 /** Reason for a request that was not sent because credentials could not be loaded. */
 export const authenticationFailed = "AuthenticationFailed";
@@ -102,7 +102,13 @@ function connectionRemedy({ code, reason, origin }: KubernetesFailure): string {
     return "Check that kubectl can authenticate with the same kubeconfig and context";
   }
   if (isTlsError(reason)) {
-    return "Check the kubeconfig's server, certificate-authority and tls-server-name, and the server's certificate";
+    const check =
+      "Check the kubeconfig's server, certificate-authority and tls-server-name, and the server's certificate";
+    if (!isUntrustedCertificate(reason)) return check;
+    return (
+      `${check}. Unlike kubectl, Node.js does not use the system's trust store. If the kubeconfig has no ` +
+      "certificate-authority, set NODE_EXTRA_CA_CERTS to a PEM file with the server's certificate authority"
+    );
   }
   if (reason === foreignResponse && code !== undefined && code !== 429 && code < 500) {
     return "Check the kubeconfig's server address and any proxy or load balancer";

@@ -143,12 +143,33 @@ describe("the credentials of a kubeconfig's user", () => {
 
   it("may be absent, and the cluster's CA settings still apply", async () => {
     await (await server.open({}, null)).send(get);
-    const insecure = { "certificate-authority-data": "", "insecure-skip-tls-verify": true };
-    await (await server.open(insecure, null)).send(get);
-    await assert.rejects(
-      (await server.open({ "certificate-authority-data": "" }, null)).send(get),
-      /DEPTH_ZERO_SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF_SIGNATURE/,
-    );
+    const send = async (skips: unknown) =>
+      (await server.open({ "certificate-authority-data": "", "insecure-skip-tls-verify": skips }, null)).send(
+        get,
+      );
+    // kubectl reads YAML 1.1, which has these words for true and false.
+    for (const skips of [true, "yes", "On"]) await send(skips);
+    for (const skips of [undefined, false, "no", "off"]) {
+      await assert.rejects(
+        send(skips),
+        /(DEPTH_ZERO_SELF_SIGNED_CERT|UNABLE_TO_VERIFY_LEAF_SIGNATURE).* set NODE_EXTRA_CA_CERTS/,
+      );
+    }
+  });
+
+  it("reach a server whose authority only NODE_EXTRA_CA_CERTS names, as the error advises", async () => {
+    const NODE_EXTRA_CA_CERTS = join(folder, "ca.pem");
+    await writeFile(NODE_EXTRA_CA_CERTS, server.authority.cert);
+    const kubeconfig = await server.kubeconfig({ "certificate-authority-data": "" });
+    const program = `
+      const { openTransport } = require(${JSON.stringify(require.resolve("../../../provider/kubernetes/transport"))});
+      const { Logger } = require(${JSON.stringify(require.resolve("../../../provider/util/logger"))});
+      openTransport(new Logger(), ${JSON.stringify(kubeconfig)})
+        .then((transport) => transport.send(${JSON.stringify(get)}))
+        .then(() => process.exit(0));`;
+    const env = { ...process.env, NODE_EXTRA_CA_CERTS };
+    await once(spawn(process.execPath, ["-r", typescriptLoader, "-e", program], { env }), "exit");
+    assert.deepEqual(authorizations(), ["Bearer token"]);
   });
 
   it("are not sent to a server without TLS, such as kubectl proxy", async () => {
@@ -237,7 +258,7 @@ describe("the credentials of a kubeconfig's user", () => {
         const token = Buffer.from(JSON.stringify([info, process.env.REGION])).toString("base64");
         console.log(JSON.stringify({ kind: "ExecCredential", status: { token } }))`;
       const env = [{ name: "REGION", value: "eu" }];
-      for (const provideClusterInfo of [false, true]) {
+      for (const provideClusterInfo of [false, true, "yes"]) {
         const transport = await server.open({ extensions }, plugin(script, { provideClusterInfo, env }));
         await transport.send(get);
       }
@@ -256,6 +277,7 @@ describe("the credentials of a kubeconfig's user", () => {
       };
       assert.deepEqual(told, [
         { ...common, spec: { interactive: false } },
+        { ...common, spec: { interactive: false, cluster } },
         { ...common, spec: { interactive: false, cluster } },
       ]);
     });

@@ -95,12 +95,21 @@ describe("a kubeconfig", () => {
     );
   });
 
+  it("uses the cluster and the user without a name for a context that names neither, as kubectl does", async () => {
+    const text = `current-context: a
+contexts: [{ name: a }]
+clusters: [{ cluster: { server: "https://a.invalid" } }]
+users: [{ user: { token: t } }]`;
+    const { server, user } = await readKubeconfig(text, undefined);
+    assert.deepEqual([server, user], ["https://a.invalid", { token: "t" }]);
+  });
+
   it("that is unreadable is reported without quoting its content", async () => {
     const broken: readonly (readonly [text: string, why: RegExp])[] = [
       ['users:\n  - { token: "very-secret-token\n', /is neither YAML nor JSON, see line \d/],
       ["very-secret-token", /no clusters/],
       ["users: very-secret-token", /users must be a list/],
-      ["users:\n  - { user: { token: very-secret-token } }", /users\[0\] has no name/],
+      ["users:\n  - very-secret-token", /users\[0\] must be an object/],
       ["clusters:\n  - { name: 5, cluster: { token: very-secret-token } }", /name must be a string/],
     ];
     for (const [text, why] of broken) {

@@ -23,6 +23,12 @@ const files = {
   "a merge key before the same key": withCluster(`<<: *wrong, ${right}`),
   "a merge key after the same key": withCluster(`${wrong}, <<: *right`),
   "a merge key with a list": withCluster("<<: [*right, *wrong]"),
+  "an unused context with an empty name": withCluster(right).replace(
+    "contexts: [",
+    'contexts: [{ name: "" }, ',
+  ),
+  "an unused cluster without a name": `${withCluster(right)}  - { cluster: { ${wrong} } }\n`,
+  "an empty item among its users": `${withCluster(right)}users:\n  -\n`,
   "a byte order mark": `\uFEFF${withCluster(right)}`,
   "UTF-16LE": utf16(),
   "UTF-16BE": utf16().swap16(),
