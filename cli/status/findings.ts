@@ -27,7 +27,13 @@ export function findingsOf(
   now: number,
 ): Finding[] {
   return [
-    ...(observed ? [...ofBuckets(status, access, observed), ...ofKey(access, observed)] : []),
+    ...(observed
+      ? [
+          ...ofBuckets(status, access, observed),
+          ...ofTriedBucket(status, observed),
+          ...ofKey(access, observed),
+        ]
+      : []),
     ...ofStatements,
     ...ofSecret(status, access, observed),
     ...(observed
@@ -58,6 +64,17 @@ function ofBuckets(
   });
 }
 
+/** No refresh notices this loss, because neither a controller nor another vendor's driver reports it. */
+function ofTriedBucket({ rights }: Described, { trial, missingBuckets }: Observation): Finding[] {
+  const isReported = !isUnchecked(missingBuckets) && missingBuckets.includes(0);
+  if (trial?.cause !== "noSuchBucket" || isReported) return [];
+  const message =
+    `The store at ${trial.address} does not have bucket ${rights.bucket}. Check the endpoint and the bucket name ` +
+    "that the workloads get. If both are right, ask the store's administrator to restore the bucket and the key's " +
+    "rights on it. To start with an empty bucket instead, add one with another name to the program.";
+  return [{ code: "missing-bucket", summary: "bucket missing", message }];
+}
+
 const recreation =
   "Restore it. Otherwise run `pulumi up --refresh`, which says how to start with an empty one.";
 
@@ -85,12 +102,24 @@ function ofKey(access: StoredAccess, { key, trial }: Observation): Finding[] {
     disabled:
       "The account is disabled, perhaps to stop a leak. If that was a mistake, enable it in the store. Otherwise change rotation.trigger and run `pulumi up`.",
   };
-  const problem =
-    key === "rejected"
-      ? "rejects the key's signature. Either its secret is wrong, or a proxy changes the Host header."
-      : "does not know the key.";
-  const message = trial ? `The store at ${trial.address} ${problem} ${newKeyAdvice(access)}` : messages[key];
+  const message = trial
+    ? `The store at ${trial.address} ${problemOf(trial)} ${newKeyAdvice(access)}`
+    : messages[key];
   return [{ code: "dead-key", summary: `key ${key === "missing" ? "dead" : key}`, message }];
+}
+
+function problemOf({ outcome, cause }: NonNullable<Observation["trial"]>): string {
+  if (outcome === "badSignature")
+    return "rejects the key's signature. Either its secret is wrong, or a proxy changes the Host header.";
+  if (cause === "unauthorized") return "does not accept the key, which has probably expired or been deleted.";
+  if (cause === "expired") return "reports that the key has expired.";
+  if (cause === "suspended") {
+    return (
+      "has suspended the key's user or the bucket's owner, perhaps to stop a leak. If that was a mistake, ask the " +
+      "store's administrator to enable the user. Otherwise the workloads need the key of another user."
+    );
+  }
+  return "does not know the key.";
 }
 
 /** For a key that no refresh reissues. The steps need no credentials of the store, and no rights outside the namespace. */

@@ -11,16 +11,19 @@ import {
 } from "../../provider/resources/bucket-access/s3-probe";
 import { parseStoreUrl } from "../../provider/resources/bucket-access/secret-data";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
-import { storeBucketName } from "../../provider/resources/bucket-access/store-bucket-name";
+import {
+  storeBucketName,
+  storeBucketNameProblem,
+} from "../../provider/resources/bucket-access/store-bucket-name";
 import type { RunContext } from "../../provider/run/context";
 import { readList, readStringMap, tryParseRecord } from "../../provider/util/values";
 import { hiddenOrValue, readable } from "../review/values";
 import { shownText, typed, type StoredAccess } from "./stored-access";
 
 export interface TriedKey {
-  readonly key: "works" | "dead" | "rejected" | Unknown;
+  readonly key: "works" | "dead" | "disabled" | "rejected" | Unknown;
   /** Absent if no request was made. `address` is for messages, and never has a secret. */
-  readonly trial?: { readonly address: string; readonly outcome: ProbeResult["outcome"] };
+  readonly trial?: { readonly address: string } & Pick<ProbeResult, "outcome" | "cause">;
 }
 
 /** How long all keys of an endpoint wait for it together. */
@@ -57,19 +60,20 @@ export class KeyTrials {
         `${addressOf(access, first)} is a name inside the cluster. To try the key, run the command in a Pod there`,
       );
     const pathStyle = key.pathStyle ?? !isAmazonEndpoint(endpoint);
-    return judge(access, endpoint, await this.#send({ ...key, endpoint, pathStyle }));
+    const target = { ...key, endpoint, pathStyle };
+    return judge(access, target, await this.#send(target));
   }
 
   async #tryAtDriver(access: StoredAccess): Promise<TriedKey | undefined> {
     const outputs = typed<AccessOutputs>(access.entry);
-    const sent: string[] = [];
+    const sent: ProbeTarget[] = [];
     const result = await KeyVerifier.tryAtDriver(this.ctx, outputs, (target) => {
-      sent.push(target.endpoint);
+      sent.push(target);
       return this.#send(target);
     });
-    const [endpoint] = sent;
-    if (result === undefined || endpoint === undefined) return result && unknown(result.detail);
-    const tried = judge(access, endpoint, result);
+    const [target] = sent;
+    if (result === undefined || target === undefined) return result && unknown(result.detail);
+    const tried = judge(access, target, result);
     // The driver's own signatures pass at this address, and the user has supplied the secret.
     const isMistyped = result.outcome === "badSignature" && retainedAccount(outputs) !== undefined;
     return isMistyped ? { ...tried, key: "rejected" } : tried;
@@ -87,18 +91,25 @@ export class KeyTrials {
     const signal = AbortSignal.timeout(remaining);
     const result = await probeBucket(target, remaining);
     if (signal.aborted) wait.end = 0;
-    if (result.outcome === "unreachable" || result.outcome === "inconclusive")
+    // The failure is reused for the endpoint's other keys, so it must never be a response about this key.
+    if (result.outcome === "unreachable" || (result.outcome === "inconclusive" && result.cause === undefined))
       return (wait.failure = signal.aborted ? timedOut : result);
     this.#waits.delete(endpoint);
     return result;
   }
 }
 
-function judge(access: StoredAccess, endpoint: string, { outcome, detail }: ProbeResult): TriedKey {
+function judge(access: StoredAccess, { endpoint, bucket }: ProbeTarget, result: ProbeResult): TriedKey {
+  const { outcome, detail } = result;
   const address = addressOf(access, endpoint);
-  const trial = { address, outcome };
+  // A name that was only derived from the driver's ID may never have existed in the store.
+  const isGuess = result.cause === "noSuchBucket" && !namesForWorkloads(access).includes(bucket);
+  const cause = isGuess ? undefined : result.cause;
+  const trial = { address, outcome, cause };
   if (outcome === "accepted") return { key: "works", trial };
-  if (outcome === "rejected") return { key: "dead", trial };
+  if (outcome === "rejected" || cause === "unauthorized") return { key: "dead", trial };
+  // The bundled driver also reports an expired key and a suspended user as disabled.
+  if (cause === "expired" || cause === "suspended") return { key: "disabled", trial };
   // A network error can quote any part of the address.
   if (outcome === "unreachable" && address !== endpoint)
     return { ...unknown(`${address} cannot be reached, or its certificate is not trusted`), trial };
@@ -122,7 +133,10 @@ function keyOf(access: StoredAccess) {
   const named = source === "controller" ? access.bucket?.outputs : entry.outputs;
   const requestedName = shownText(named, "bucketName") ?? "";
   const ids = { bucketId: shownText(named, "bucketId") ?? requestedName, requestedName };
-  const given = written["BUCKET_NAME"] ?? shownText(named, "storeBucketName");
+  const { BUCKET_NAME: variable = "" } = uneditedEntries(access);
+  // A template of the user can fill this entry with something else, such as a URL.
+  const given =
+    storeBucketNameProblem(variable) === undefined ? variable : shownText(named, "storeBucketName");
   return {
     accessKeyId: credentials.accessKeyId,
     secretAccessKey: credentials.accessSecretKey,
@@ -132,6 +146,21 @@ function keyOf(access: StoredAccess) {
     pathStyle: written["S3_FORCE_PATH_STYLE"] === "false" ? false : pathStyle,
     caBundle: caBundle ?? written["ca.crt"],
   };
+}
+
+/** The values that the stack gives workloads as the name of their bucket. Empty if the state does not show one. */
+function namesForWorkloads({ entry, bucket, secret, written }: StoredAccess): readonly unknown[] {
+  // COSI's sidecar writes the name of the Bucket object, and an operator writes the name in the store.
+  if (secret?.isControllers) return [bucket?.outputs["bucketName"]];
+  const maps = [...written.map(({ outputs }) => outputs["data"]), entry.outputs["secretData"]];
+  const entries = new Map(maps.flatMap((data) => Object.entries(readStringMap(data))));
+  if (entries.has("BUCKET_NAME")) return [entries.get("BUCKET_NAME")];
+  return [
+    entry.outputs["storeBucketName"],
+    hiddenOrValue(tryParseRecord(entries.get("BucketInfo") ?? ""), "spec.bucketName"),
+    // With secretKeys, the user chooses the name of the entry.
+    ...entries.values(),
+  ];
 }
 
 /** The workloads' endpoint, then the one that the driver has reported. */
@@ -148,13 +177,15 @@ function endpointsOf(access: StoredAccess): string[] {
   });
 }
 
-/**
- * In controller mode, only the stored entries of the workloads' Secret have `endpointOverride` and `caBundle`. After a
- * refresh that found an edit, those entries are the cluster's, and must not decide where a key is sent.
- */
-function writtenBy({ source, secret }: StoredAccess): Readonly<Record<string, string | undefined>> {
+/** In controller mode, only the stored entries of the workloads' Secret have `endpointOverride` and `caBundle`. */
+function writtenBy(access: StoredAccess): Readonly<Record<string, string | undefined>> {
+  return access.source === "controller" ? uneditedEntries(access) : {};
+}
+
+/** After a refresh that found an edit, the stored entries are the cluster's, and must not decide where a key is sent. */
+function uneditedEntries({ secret }: StoredAccess): Readonly<Record<string, string | undefined>> {
   const { data, drift } = secret?.entry.outputs ?? {};
-  return source === "controller" && readList(drift).length === 0 ? readStringMap(data) : {};
+  return readList(drift).length === 0 ? readStringMap(data) : {};
 }
 
 const addressPaths = [

@@ -1,4 +1,5 @@
 import { readFile } from "node:fs/promises";
+import type { S3ServiceException as S3Error } from "@aws-sdk/client-s3";
 import { errorText } from "../../util/error-text";
 import { environmentProxy } from "../../util/proxy-environment";
 import { signOnlyRequiredHeaders } from "../../util/signed-headers";
@@ -34,6 +35,11 @@ export interface ProbeResult {
     | "inconclusive";
   /** The response or network error, for messages. */
   readonly detail: string;
+  /**
+   * Why a workload with this key fails, if the store's error document says so. Only `status` reads it. It is separate
+   * from `outcome`, because a refresh and an update replace keys on the basis of the outcome.
+   */
+  readonly cause?: "unauthorized" | "expired" | "suspended" | "noSuchBucket" | undefined;
 }
 
 const timeoutMilliseconds = 10_000;
@@ -70,7 +76,11 @@ export async function probeBucket(target: ProbeTarget, timeout = timeoutMillisec
       : { outcome: "accepted", detail: `${endpoint} listed the bucket` };
   } catch (error) {
     if (error instanceof S3ServiceException) {
-      return { outcome: classify(error), detail: `${endpoint} returned ${error.name}` };
+      return {
+        outcome: classify(error),
+        detail: `${endpoint} returned ${error.name}`,
+        cause: causeOf(error),
+      };
     }
     return { outcome: "unreachable", detail: `${endpoint}: ${errorText(error).replace(/\n.*/s, "")}` };
   } finally {
@@ -87,6 +97,19 @@ function classify({ name, message }: Error): ProbeResult["outcome"] {
   // message tells them apart.
   if (message.startsWith("Forbidden: Invalid signature")) return "badSignature";
   return message.startsWith("Forbidden: No such key") ? "rejected" : "denied";
+}
+
+/** A proxy can send the same HTTP status, so this also requires the code of an S3 error document. */
+function causeOf(error: S3Error): ProbeResult["cause"] {
+  const code = "Code" in error ? error.Code : undefined;
+  const status = error.$metadata.httpStatusCode;
+  // Cloudflare R2's response to a token that was deleted or has expired.
+  if (status === 401 && code === "Unauthorized") return "unauthorized";
+  // Ceph also sends this if the owner of the bucket is suspended.
+  if (status === 403 && code === "UserSuspended") return "suspended";
+  if (status === 404 && code === "NoSuchBucket") return "noSuchBucket";
+  const hasExpiredInGarage = /^Forbidden: Access key \S+ has expired/.test(error.message);
+  return status === 403 && code === "AccessDenied" && hasExpiredInGarage ? "expired" : undefined;
 }
 
 async function agentOptions({ endpoint, socketPath, caBundle, caFile }: ProbeTarget): Promise<object> {

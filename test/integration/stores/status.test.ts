@@ -7,6 +7,7 @@ import {
   methodsOf,
   policyOf,
   testDenials,
+  testDisabledTriedKey,
   testFullQuota,
   testNamedDenial,
   testRecreatedBucket,
@@ -109,6 +110,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     const stack = useStatusStack("ceph");
     const { store, bucket, up, status, outputsOf, application } = stack;
     testNamedDenial(stack, "");
+    testDisabledTriedKey(stack, /has suspended the key's user.* enable the user.* Pass a working key/);
     testTriedKey(stack);
     testFullQuota(stack);
 
@@ -159,6 +161,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
   describe("on Garage", () => {
     const stack = useStatusStack("garage");
     testRecreatedBucket(stack, "Retain");
+    testDisabledTriedKey(stack, /the key has expired\. Pass a working key/);
     testTriedKey(stack);
     testFullQuota(stack);
 

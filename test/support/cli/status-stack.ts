@@ -35,10 +35,10 @@ export function useStatusStack(name: StoreName) {
   async function up(
     args: object = { name: bucket() },
     accesses: Record<string, object> = { app: {} },
-    { on = stack, ...options }: Partial<Invocation> & { on?: StackExecutor } = {},
+    { on = stack, driver, ...options }: Partial<Invocation> & { on?: StackExecutor; driver?: object } = {},
   ): Promise<string> {
     const program = [
-      { type: "Driver", name: "driver", args: { endpoint: server.endpoint } },
+      { type: "Driver", name: "driver", args: { endpoint: server.endpoint, ...driver } },
       { type: "Bucket", name: "bucket", args: { driver: { $resource: "driver" }, ...args } },
       ...Object.entries(accesses).map(([access, own]) => ({
         type: "BucketAccess",

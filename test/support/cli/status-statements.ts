@@ -6,6 +6,7 @@ import { directFetch } from "../../../tools/local/direct-fetch";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
+import { disable } from "../stores/account-changes";
 import type { useStatusStack } from "./status-stack";
 
 type Stack = ReturnType<typeof useStatusStack>;
@@ -184,6 +185,36 @@ export function testTriedKey({ store, bucket, up, status }: Stack): void {
       ],
     );
     assert.match(of("denied").unchecked[0]?.reason ?? "", /returned AccessDenied/);
+  });
+}
+
+/** For Garage, where a key can expire, and Ceph, where a user can be suspended. */
+export function testDisabledTriedKey({ store, bucket, up, status, outputsOf }: Stack, advice: RegExp): void {
+  it("reports a key that the store has disabled, of which verifyCredentials only warns", async () => {
+    const administrator = administratorOf(store());
+    const bucketId = await administrator.createBucket(bucket());
+    const account = async (accountId: string) => ({
+      accountId,
+      ...(await administrator.createUser(accountId, bucketId)),
+    });
+    const [first, second] = [await account(`first-${bucket()}`), await account(`second-${bucket()}`)];
+    const deploy = (existingAccount: object, refresh = false) =>
+      up(
+        { existingBucketId: bucket() },
+        { app: { existingAccount } },
+        { refresh, driver: { verifyCredentials: true } },
+      );
+    await deploy(first);
+    await disable(store(), { ...first, bucket: bucket() });
+    const { verdict, findings } = await status();
+    assert.deepEqual([verdict, findings[0]?.summary], ["1 app:dead-key", "key disabled"]);
+    assert.match(findings[0]?.message ?? "", advice);
+
+    const before = await outputsOf("app");
+    assert.deepEqual([...new Set((await deploy(first, true)).match(/\[[A-Z]\w+\]/g))], ["[KeyUnverified]"]);
+    assert.deepEqual(await outputsOf("app"), before);
+    await deploy(second);
+    assert.equal((await status()).verdict, "0");
   });
 }
 

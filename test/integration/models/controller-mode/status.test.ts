@@ -1,11 +1,16 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { KeyTrials } from "../../../../cli/status/key-trial";
+import { storedAccesses } from "../../../../cli/status/stored-access";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { bucketAccessClassKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { RunContext } from "../../../../provider/run/context";
 import { secretOutput } from "../../../../provider/util/values";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
 import { adminClient, s3Client } from "../../../../tools/local/stores/clients";
+import { storeError } from "../../../drivers/s3/support/fake-store";
 import { startFaultProxy, type FaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { accessesIn, runStatus } from "../../../support/cli/status";
@@ -97,6 +102,52 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     await expect("1 dead dead-key", `${env.store.endpoint} does not know the key. Change rotation.trigger`);
     await up(claimed({ rotation: { trigger: 1 } }));
     await expect("0 works");
+  });
+
+  for (const [kind, program] of Object.entries({
+    BucketClaim: () => claimed(),
+    ObjectBucketClaim: () => app({ storageClassName: "gold" }),
+  })) {
+    it(`finds that the bucket is gone although its ${kind} exists, until it is restored`, async () => {
+      await up(program());
+      const [administrator, name = ""] = [administratorOf(env.store), (await secret())["BUCKET_NAME"]];
+      await administrator.deleteBucket(name);
+      await expect("1 unknown missing-bucket", `${env.store.endpoint} does not have bucket ${name}`);
+      await administrator.createBucket(name);
+      await expect("0 works");
+    });
+  }
+
+  it("trusts the error document of a fake R2, but not a proxy's response with the same status", async () => {
+    await up(claimed({ endpointOverride: proxy.endpoint }));
+    for (const [code, reason] of [
+      [401, "Unauthorized"],
+      [404, "NoSuchBucket"],
+    ] as const) {
+      for (const body of ["", reason, `<html><title>${reason}</title></html>`, `{"Code":"${reason}"}`]) {
+        respondWith({ status: code, body });
+        await expect("0 unknown");
+      }
+    }
+    respondWith(storeError(401, "Unauthorized", "Unauthorized"));
+    await expect("1 dead dead-key", "has probably expired or been deleted. Change rotation.trigger");
+  });
+
+  it("never reuses the response about one key for another, however long the checks take", async () => {
+    await up(claimed({ endpointOverride: proxy.endpoint }));
+    const state = (await stack.state()).map(({ urn, outputs }) => ({ urn, outputs }));
+    const [access = assert.fail()] = storedAccesses(state);
+    const trials = new KeyTrials(new RunContext());
+    const tryKey = async () => (await trials.try(access, () => Promise.resolve(undefined)))?.key;
+    respondWith(storeError(401, "Unauthorized", "Unauthorized"));
+    assert.equal(await tryKey(), "dead");
+    respondWith("pass");
+    mock.timers.enable({ apis: ["Date"], now: Date.now() + 10_000 });
+    try {
+      assert.equal(await tryKey(), "works");
+    } finally {
+      mock.timers.reset();
+    }
   });
 
   it("reports a key that is wider than its class, if the team may read the class", async () => {
@@ -193,6 +244,39 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     assert.deepEqual([hidden.verdict, hidden.text.includes(endpoint)], ["1 dead dead-key", false]);
     await up(program(2));
     await expect("0 works");
+  });
+
+  it("reports the bucket of a vendor's fake driver as missing only under the name that workloads get", async () => {
+    const { endpoint, region } = env.store;
+    const administrator = administratorOf(env.store);
+    const key = await administrator.createUser(namespace, "*");
+    await administrator.createBucket(namespace);
+    const secrets = { endpoint, region, accessKeyID: key.accessKeyId, accessSecretKey: key.secretAccessKey };
+    const vendor = alwaysOkDriver().on(paths.grant, () => answers.granted(namespace, secrets));
+    await vendor.start();
+    stops.unshift(vendor.stop.bind(vendor));
+    const driver = { $resource: "vendor" };
+    const bucket = { $resource: "bucket" };
+    await up([
+      { type: "Driver", name: "vendor", args: { endpoint: vendor.endpoint } },
+      { type: "Bucket", name: "bucket", args: { driver, existingBucketId: "opaque-id" } },
+      { type: "BucketAccess", name: "unnamed", args: { bucket } },
+      { type: "BucketAccess", name: "named", args: { bucket, storeBucketName: namespace } },
+      ...app({ driver, storeBucketName: namespace }),
+    ]);
+    async function verdicts() {
+      const result = await withEnvironment(variables, async () => runStatus(await stack.state(), "--json"));
+      return accessesIn(result).map(({ name, keys, findings }) =>
+        [name, keys[0]?.atStore, ...findings.map(({ code }) => code)].join(" "),
+      );
+    }
+    assert.deepEqual(await verdicts(), ["named works", "photos works", "unnamed unknown"]);
+    await administrator.deleteBucket(namespace);
+    assert.deepEqual(await verdicts(), [
+      "named unknown missing-bucket",
+      "photos unknown missing-bucket",
+      "unnamed unknown",
+    ]);
   });
 
   it("sends nothing to an endpoint that was edited into the Secret, even after refreshes", async () => {

@@ -10,11 +10,15 @@ import { closeConnections } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 
+const statuses: Readonly<Record<string, number>> = { Unauthorized: 401, NoSuchBucket: 404 };
+const expiredInGarage =
+  "<Error><Code>AccessDenied</Code><Message>Forbidden: Access key GK1 has expired</Message></Error>";
+
 describe("verifyCredentials, with a fake driver and a fake store", () => {
   const [first, second] = ["AKEXAMPLE1", "AKEXAMPLE2"];
   let driver: StoringDriver;
   let requests: string[];
-  /** Overrides the response for a key: "OK", "Reset", "LoginPage" or an S3 error code. */
+  /** Overrides the response for a key: "OK", "Reset", "LoginPage", "Expired" or an S3 error code. */
   let respond: (key: string) => string | undefined;
 
   const fakeStore = createServer((request, response) => {
@@ -24,7 +28,8 @@ describe("verifyCredentials, with a fake driver and a fake store", () => {
     if (code === "Reset") response.destroy();
     else if (code === "LoginPage") response.end("<html><body>Sign in</body></html>");
     else if (code === "OK") response.end("<ListBucketResult><Name>photos</Name></ListBucketResult>");
-    else response.writeHead(403).end(`<Error><Code>${code}</Code></Error>`);
+    else if (code === "Expired") response.writeHead(403).end(expiredInGarage);
+    else response.writeHead(statuses[code] ?? 403).end(`<Error><Code>${code}</Code></Error>`);
   });
 
   before(() => once(fakeStore.listen(0, "127.0.0.1"), "listening"));
@@ -110,7 +115,9 @@ describe("verifyCredentials, with a fake driver and a fake store", () => {
     await stack.destroy();
   });
 
-  for (const code of ["Reset", "LoginPage", "AccessDenied", "RequestTimeTooSkewed", "NoSuchBucket"]) {
+  // Only `status` concludes from these responses that a workload cannot work.
+  const findingsOfStatus = ["Unauthorized", "Expired", "UserSuspended", "NoSuchBucket"];
+  for (const code of ["Reset", "LoginPage", "AccessDenied", "RequestTimeTooSkewed", ...findingsOfStatus]) {
     it(`warns and changes nothing on ${code}`, async () => {
       respond = () => code;
       const expected = code === "NoSuchBucket" ? "BucketMissing" : "KeyUnverified";
@@ -119,8 +126,18 @@ describe("verifyCredentials, with a fake driver and a fake store", () => {
       const before = stack.outputs;
       await stack.refresh();
       assertCode(stack.warnings.join(), expected);
-      assert.deepEqual(stack.outputs, before);
+      assert.deepEqual([stack.outputs, await stack.hasChanges()], [before, false]);
       await stack.destroy();
+    });
+  }
+
+  for (const code of ["Unauthorized", "UserSuspended"]) {
+    it(`finishes a rotation on ${code}, and does not take it as proof of the revoke`, async () => {
+      const stack = await deploy();
+      respond = () => code;
+      await stack.up({ rotation: { trigger: 1 } });
+      assert.deepEqual(driver.liveKeys(), [second]);
+      assert.match(stack.warnings.join(), /Could not verify that the key is revoked/);
     });
   }
 
