@@ -2,9 +2,11 @@ import { randomBytes } from "node:crypto";
 import { writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
+import { providedToolsVariable } from "../../toolchain/inside-tests";
 import { provideTool } from "../../toolchain/toolchain";
 import { directFetch } from "../direct-fetch";
 import type { AdminAccess, StoreAccess } from "../store-access";
+import { lowerHashCost } from "./garage-token";
 import type { StoreRecipe } from "./recipe";
 
 /** Garage's default. Unlike the other stores, it rejects requests that are signed for another region. */
@@ -38,7 +40,8 @@ export const garage: StoreRecipe = {
     });
     return {
       version,
-      admin,
+      // The demo and the benchmarks keep the cost that users pay.
+      admin: providedToolsVariable in process.env ? await withCheapToken(admin, folder) : admin,
       websiteEndpoint: `http://127.0.0.1:${webPort}`,
       region: REGION,
       accessKeyId,
@@ -46,6 +49,14 @@ export const garage: StoreRecipe = {
     };
   },
 };
+
+/** Creates another token with all rights, which takes Garage little time to verify. */
+async function withCheapToken(admin: AdminAccess, folder: string): Promise<AdminAccess> {
+  const request = { name: "tests", neverExpires: true, scope: ["*"] };
+  const { secretToken } = await garageCall<{ secretToken: string }>(admin, "CreateAdminToken", request);
+  await lowerHashCost(folder, secretToken);
+  return { ...admin, token: secretToken };
+}
 
 /** The settings of one node. */
 export interface GarageNode {
