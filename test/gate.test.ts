@@ -8,7 +8,7 @@ describe(".ci/run, with a fake npm", () => {
   const folder = temporaryFolder();
 
   /** The arguments are the shell commands that stand in for the two tiers. */
-  function run(quick: string, integration: string) {
+  function start(quick: string, integration: string) {
     const fake = `#!/bin/sh
 case "$CI $*" in
   "true test") ${quick} ;;
@@ -18,13 +18,22 @@ esac
 `;
     writeFileSync(join(folder(), "npm"), fake, { mode: 0o755 });
     const env = { PATH: [folder(), process.env["PATH"]].join(delimiter) };
-    const { status, stdout } = spawnSync(".ci/run", { env, encoding: "utf8" });
+    return spawnSync(".ci/run", { env, encoding: "utf8" });
+  }
+
+  function run(quick: string, integration: string) {
+    const { status, stdout } = start(quick, integration);
     return { status, last: stdout.trimEnd().split("\n").at(-1) };
   }
 
   it("ends with the sum of both tiers", () => {
     const result = run('echo "1 passed, 0 failed"; echo "3 passed, 0 failed"', 'echo "4 passed, 0 failed"');
     assert.deepEqual(result, { status: 0, last: "7 passed, 0 failed" });
+  });
+
+  it("prints the CPU time of both tiers before that", () => {
+    const tier = (seconds: number) => `echo "CPU time: ${seconds} s"; echo "1 passed, 0 failed"`;
+    assert.match(start(tier(20), tier(300)).stdout, /\nCPU time: 320 s\n2 passed, 0 failed\n$/);
   });
 
   it("runs the integration tests after a failure, and fails", () => {

@@ -4,6 +4,8 @@ import { inspect } from "node:util";
 
 import Mocha from "mocha";
 
+import { CpuMeter } from "./cpu-meter";
+
 /** Longer than any test's servers and child processes need to exit. */
 const END_WITHIN_MS = 30_000;
 
@@ -24,18 +26,24 @@ function failureOf(test: Mocha.Test, error: Error & { actual?: unknown; expected
   ].join("\n");
 }
 
-/** Appends a line with seconds and path for each test file, hooks included. */
-function recordTimes(runner: Mocha.Runner, output: string): void {
-  const seconds = new Map<string, number>();
-  let last = performance.now();
-  runner.on(Mocha.Runner.constants.EVENT_SUITE_END, ({ file }) => {
-    const now = performance.now();
-    if (file !== undefined) seconds.set(file, (seconds.get(file) ?? 0) + (now - last) / 1000);
+/** Appends a line with elapsed seconds, path and CPU seconds for each test file, hooks included. */
+function recordTimes(runner: Mocha.Runner, output: string, meter: CpuMeter): void {
+  const times = new Map<string, { elapsed: number; cpu: number }>();
+  const read = () => ({ elapsed: performance.now() / 1000, cpu: meter.seconds() });
+  let last = read();
+  runner.on(Mocha.Runner.constants.EVENT_SUITE_END, ({ file, parent }) => {
+    if (file === undefined || parent?.root !== true) return;
+    const now = read();
+    const { elapsed, cpu } = times.get(file) ?? { elapsed: 0, cpu: 0 };
+    times.set(file, { elapsed: elapsed + now.elapsed - last.elapsed, cpu: cpu + now.cpu - last.cpu });
     last = now;
   });
   runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
-    for (const [file, time] of seconds)
-      appendFileSync(output, `${time.toFixed(1)}\t${relative(".", file)}\n`);
+    for (const [file, { elapsed, cpu }] of times)
+      appendFileSync(
+        output,
+        `${elapsed.toFixed(1)}\t${relative(".", file)}\t${Math.max(cpu, 0).toFixed(1)}\n`,
+      );
   });
 }
 
@@ -50,14 +58,15 @@ function countByFile(runner: Mocha.Runner): Record<string, number> {
 }
 
 /**
- * Mocha's `spec` reporter, which also sends each failure to the parent process at once, and the counts at the end. If a
- * test leaks a handle that keeps mocha running, the reporter sends the open handles and exits with code 70.
+ * Mocha's `spec` reporter, which also sends each failure to the parent process at once, and the counts and CPU time at the
+ * end. If a test leaks a handle that keeps mocha running, the reporter sends the open handles and exits with code 70.
  */
 class CountingReporter extends Mocha.reporters.Spec {
   constructor(runner: Mocha.Runner, options: Mocha.MochaOptions) {
     super(runner, options);
     const { endWithinMs: given, times } = (options.reporterOptions ?? {}) as Record<string, unknown>;
-    if (typeof times === "string") recordTimes(runner, times);
+    const meter = new CpuMeter();
+    if (typeof times === "string") recordTimes(runner, times, meter);
     const failures: string[] = [];
     const passedByFile = countByFile(runner);
     runner.on(Mocha.Runner.constants.EVENT_TEST_FAIL, (test, error: Error) => {
@@ -66,7 +75,8 @@ class CountingReporter extends Mocha.reporters.Spec {
       process.send?.({ failure: failures.at(-1), file: test.parent?.root === false ? test.file : undefined });
     });
     runner.once(Mocha.Runner.constants.EVENT_RUN_END, () => {
-      process.send?.({ passed: this.stats.passes, failed: this.stats.failures, failures, passedByFile });
+      const { passes: passed, failures: failed } = this.stats;
+      process.send?.({ passed, failed, failures, passedByFile, cpuSeconds: meter.seconds() });
       const end = (): void => {
         const hang = `mocha did not exit after the last test (open handles: ${process.getActiveResourcesInfo().join(", ")})`;
         console.error(hang);

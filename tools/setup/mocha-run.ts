@@ -16,7 +16,7 @@ export interface MochaRun {
   readonly files: readonly string[];
   /** Added to the environment of mocha. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** File to which the seconds per test file are appended. */
+  /** File to which the elapsed and CPU seconds of each test file are appended. */
   readonly times?: string;
   /**
    * File that collects the output. Failures are printed at once, and the file only after a crash or a hang.
@@ -37,6 +37,8 @@ export interface MochaRun {
 /** The counts that the reporter sends at the end. */
 interface Report extends Outcome {
   readonly passedByFile: Readonly<Record<string, number>>;
+  /** Includes servers and other child processes. */
+  readonly cpuSeconds: number;
 }
 
 /** A failure, or a skip by `skipIfUnavailable`. Without `file`, an absolute path, it concerns every file. */
@@ -92,14 +94,14 @@ export async function runMocha(root: string, options: MochaRun): Promise<Outcome
         const crash = `mocha crashed (exit code ${end.code ?? "none"}, signal ${end.signal ?? "none"})`;
         throw new Error([`${hang ?? crash} in:`, ...files].join("\n"));
       }
-      const { passed, failed, failures, passedByFile } = outcome;
+      const { passed, failed, failures, passedByFile, cpuSeconds } = outcome;
       for (const path of hang === undefined ? files : []) {
         if (problems.every(({ file }) => file !== undefined && relative(root, file) !== path))
           onPassed?.(path, passedByFile[path] ?? 0);
       }
       const missing = problems.flatMap((problem) => ("missing" in problem ? [problem.missing] : []));
       const output = log !== undefined && failed > 0 ? `, output in ${relative(root, log)}` : "";
-      detail(`${passed} passed, ${failed} failed${output}${position}`);
+      detail(`${passed} passed, ${failed} failed, ${cpuSeconds.toFixed(1)} CPU s${output}${position}`);
       return { passed, failed, failures, leaks, missing };
     },
     { writes: true, failed: ({ failed }) => failed > 0 },

@@ -92,8 +92,8 @@ export function parseShard(text: string): Shard {
   throw new Error(`Invalid --shard "${text}". Use I/N with I from 1 to N, such as 2/4.`);
 }
 
-/** Reads lines of seconds and a path, separated by a tab. */
+/** Reads the first two columns of the times file: elapsed seconds and a path. */
 export function parseDurations(text: string): Map<string, number> {
-  const lines = text.matchAll(/^(\d+(?:\.\d+)?)\t(.+)$/gm);
+  const lines = text.matchAll(/^(\d+(?:\.\d+)?)\t([^\t\n]+)/gm);
   return new Map([...lines].map(([, seconds, file = ""]) => [file, Number(seconds)]));
 }

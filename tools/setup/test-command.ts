@@ -4,6 +4,7 @@ import { dirname, join, relative } from "node:path";
 import { parseArgs } from "node:util";
 
 import { testFiles, tierOf, type Tier } from "../../test/tiers";
+import { CpuMeter } from "./cpu-meter";
 import { importGraph, type ImportGraph } from "./import-graph";
 import { runMocha } from "./mocha-run";
 import { lastLinesOf, NOTHING_RAN, sumOf, type Outcome } from "./outcome";
@@ -38,7 +39,10 @@ export async function runTests(root: string, command: () => Promise<Outcome>): P
   process.env["NODE_COMPILE_CACHE"] ??= join(root, ".setup", "compile-cache");
   // Pulumi and the servers are short-lived Go programs, which then spend less time on garbage collection.
   process.env["GOGC"] ??= "300";
+  const meter = new CpuMeter();
   const outcome = await collect([command]);
+  // .ci/run adds up these lines.
+  if (outcome.passed + outcome.failed > 0) console.log(`CPU time: ${Math.round(meter.seconds())} s`);
   console.log(lastLinesOf(outcome));
   return outcome.failed === 0 ? 0 : 1;
 }

@@ -45,7 +45,8 @@ describe("a mocha run", () => {
     const told: unknown[] = [];
     child.on("message", (message) => told.push(message));
     await once(child, "close");
-    const { failures, ...counts } = told.pop() as { failures: string[] };
+    const { failures, cpuSeconds, ...counts } = told.pop() as { failures: string[]; cpuSeconds: number };
+    assert.ok(cpuSeconds > 0);
     const file = fs.realpathSync(path.join(folder, "some.test.js"));
     assert.deepEqual(told, [{ failure: failures[0], file }]);
     assert.deepEqual(counts, { passed: 1, failed: 1, passedByFile: { [path.relative(root, file)]: 1 } });
@@ -54,6 +55,16 @@ describe("a mocha run", () => {
       failures[0] ?? "",
       /^two is one\n.*some\.test\.js\nError: it is\nnot\n +at .*some\.test\.js:1/,
     );
+  });
+
+  it("records the elapsed and CPU seconds of each file", async () => {
+    const times = path.join(folder, "times.tsv");
+    const work = "const { user } = process.cpuUsage(); while (process.cpuUsage().user < user + 200_000);";
+    const args = argumentsFor(
+      `describe("a", () => { describe("b", () => { it("works", () => { ${work} }); }); });`,
+    );
+    await promisify(execFile)(process.execPath, [mocha, "--reporter-option", `times=${times}`, ...args]);
+    assert.match(fs.readFileSync(times, "utf8"), /^\d+\.\d\t\S+some\.test\.js\t(?!0\.[01])\d+\.\d\n$/);
   });
 
   it("fails instead of hanging, and names the resource that a test leaked", async () => {

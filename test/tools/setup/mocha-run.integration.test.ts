@@ -24,8 +24,8 @@ async function outputOf(code: string, { verbose = false } = {}): Promise<string>
 }
 
 describe("the output of a batch", () => {
-  it("is one line with the subject, the counts and the progress", async () => {
-    assert.match(await outputOf(""), /^✓ batch: 1 passed, 0 failed \[1\/2\] {2}[\d.]+ s$/);
+  it("is one line with the subject, the counts, the CPU time and the progress", async () => {
+    assert.match(await outputOf(""), /^✓ batch: 1 passed, 0 failed, [\d.]+ CPU s \[1\/2\] {2}[\d.]+ s$/);
   });
 
   it("lists every test with --verbose", async () => {
@@ -39,7 +39,7 @@ describe("the output of a batch", () => {
     });`);
     assert.match(output, /✗ fails\n.*some\.test\.js\n[^]*last line\n +at [^]*Caused by: Error: the cause/);
     assert.match(output, /- +"size": 1\n +\+ +"size": 2/);
-    assert.match(output, /✗ batch: 1 passed, 1 failed, output in \S*mocha\.log \[1\/2\]/);
+    assert.match(output, /✗ batch: 1 passed, 1 failed, [\d.]+ CPU s, output in \S*mocha\.log \[1\/2\]/);
     assert.doesNotMatch(output, /first test|its output/);
   });
 
