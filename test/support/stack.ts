@@ -1,6 +1,7 @@
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack as LocalStack, type CommandResult } from "../../tools/local/stack";
+import { precompile } from "../../tools/setup/preload/precompiled-program.cjs";
 import { SecretWatch } from "./secret-leaks/secret-watch";
 
 export type { CommandResult, ExportedResource, PreviewStep } from "../../tools/local/stack";
@@ -31,6 +32,10 @@ export class Stack extends LocalStack {
   ): Promise<CommandResult> {
     const { secrets, temporary } = this.#watched();
     const env = { ...this.environment.env, TMPDIR: temporary, ...this.variables, ...variables };
+    const program = path.join(this.folder, "index.ts");
+    // This process has the compiler loaded already.
+    if ("PULUMI_COSI_TEST_PRECOMPILED" in env && fs.existsSync(program))
+      precompile(fs.readFileSync(program, "utf8"));
     return secrets.during({ args, env }, () => super.run(args, { ...variables, TMPDIR: env.TMPDIR }));
   }
 

@@ -70,7 +70,7 @@ export async function createPulumiEnvironment(
   // empty one, with which no command starts ("failed to load checkpoint: EOF").
   const backendUrl = options.backendUrl ?? `file://${backend}?metadata=skip`;
   const env = {
-    ...withSplitCompileCache(withoutUserSettings(process.env)),
+    ...withoutUserSettings(process.env),
     // There, clients of Kubernetes look for .kube/config.
     HOME: userHome,
     PATH: [bin, join(root, "node_modules", ".bin"), process.env["PATH"] ?? ""].join(delimiter),
@@ -93,13 +93,7 @@ function withoutUserSettings(environment: Readonly<NodeJS.ProcessEnv>): Record<s
   for (const [name, value] of Object.entries(environment)) {
     if (value !== undefined && !USER_SETTINGS.test(name)) kept[name] = value;
   }
+  // Programs and providers would overwrite each other's entries. The tests' preload gives them separate caches.
+  delete kept["NODE_COMPILE_CACHE"];
   return kept;
-}
-
-/** The tests set `NODE_COMPILE_CACHE`, in which programs and providers would overwrite each other's entries. */
-function withSplitCompileCache(environment: Record<string, string>): Record<string, string> {
-  const { NODE_COMPILE_CACHE: cache, NODE_OPTIONS = "", ...others } = environment;
-  if (cache === undefined) return environment;
-  const preload = `--require ${JSON.stringify(join(__dirname, "..", "setup", "compile-cache.cjs"))}`;
-  return { ...others, PULUMI_COSI_TEST_COMPILE_CACHE: cache, NODE_OPTIONS: `${NODE_OPTIONS} ${preload}` };
 }

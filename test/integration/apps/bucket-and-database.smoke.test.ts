@@ -13,7 +13,7 @@ import { accessesIn } from "../../support/cli/status";
 import { PostgresContents, query, queryAs, refusedLogin } from "../../support/drivers/postgres-query";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { runProgram } from "../../support/packaging/installed-package";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 
@@ -119,7 +119,7 @@ describe(`an AppBucket, an existing bucket and an AppDatabase, with the Pulumi C
     };
     stack = await Stack.create(
       { source: program(store, postgres, "first") },
-      { ...cluster.variables, ...credentials, ...quickProgram },
+      { ...cluster.variables, ...credentials, ...programWithTsNode },
       { kubernetesPlugin: false },
     );
     cleanup.unshift(() => stack.remove());

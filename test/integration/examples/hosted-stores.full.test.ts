@@ -6,7 +6,7 @@ import { hostedStorePrograms } from "../../support/docs/hosted-stores";
 import { edited } from "../../support/docs/moving-in";
 import { assertCode } from "../../support/errors";
 import { startFakePod } from "../../support/kubernetes/fake-pods";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { useSimulatedStack } from "../../support/simulated-stack";
 import { Stack } from "../../support/stack";
 import { startKeyApi } from "../../support/stores/key-api";
@@ -24,7 +24,7 @@ describe("docs/hosted-stores.md, with the Pulumi CLI", function () {
     api = await startKeyApi(server);
     programs = hostedStorePrograms(server);
     const variables = {
-      ...quickProgram,
+      ...programWithTsNode,
       ...servers.cluster().variables,
       ...api.variables,
       ...programs.variables,

@@ -14,7 +14,7 @@ import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/programs/leftovers";
 import { diagnostics, hasStackTrace, tracedRpcs } from "../../support/programs/output";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { SecretScanner } from "../../support/secret-leaks/secret-scanner";
 import { Stack } from "../../support/stack";
 import { eventually } from "../../support/stub-driver";
@@ -65,7 +65,7 @@ describe("the quickstart, on a real store and a real API server", function () {
     admin = new StoreAdmin(store);
     stack = await Stack.create(
       { example: "quickstart" },
-      { ...storeCredentials(store), ...cluster.variables, ...temporary.variables, ...quickProgram },
+      { ...storeCredentials(store), ...cluster.variables, ...temporary.variables, ...programWithTsNode },
     );
     await setEndpoint(stack, store);
   });

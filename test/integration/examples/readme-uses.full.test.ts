@@ -9,7 +9,7 @@ import { reviewOf } from "../../support/cli/review";
 import { Page, readFile } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { keyInSecret } from "../../support/packaging/readme-program";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
@@ -27,7 +27,7 @@ describe("the README's three uses", function () {
     cleanups.unshift(() => store.stop());
     cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());
-    const variables = { ...cluster.variables, ...storeCredentials(store), ...quickProgram };
+    const variables = { ...cluster.variables, ...storeCredentials(store), ...programWithTsNode };
     const [first = "", ...snippets] = readme.blocks("ts");
     let source = withEndpoint(first, store);
     stack = await Stack.create({ source }, variables);

@@ -4,7 +4,7 @@ import { Page } from "../../support/docs/page";
 import { assertPicture } from "../../support/docs/picture";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { keyInSecret } from "../../support/packaging/readme-program";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { assertWorks } from "../../support/stores/probes";
 
@@ -21,7 +21,7 @@ describe("the README's first program", function () {
     const cluster = await Cluster.start({ controllerManager: false });
     cleanups.unshift(() => cluster.stop());
     const [program = ""] = new Page("README.md").blocks("ts");
-    const variables = { ...cluster.variables, ...storeCredentials(store), ...quickProgram };
+    const variables = { ...cluster.variables, ...storeCredentials(store), ...programWithTsNode };
     const stack = await Stack.create({ source: withEndpoint(program, store) }, variables);
     cleanups.unshift(() => stack.remove());
 

@@ -13,7 +13,7 @@ import { s3Client } from "../../../tools/local/stores/clients";
 import { movingIn } from "../../support/docs/moving-in";
 import { Page } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { allowed, assertWorks } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -54,7 +54,7 @@ describe("docs/recipes.md", function () {
       ...driverEnvironment(store),
       ...storeCredentials(store),
       ...cluster.variables,
-      ...quickProgram,
+      ...programWithTsNode,
       SEAWEEDFS_ACCESS_KEY_ID: seaweedfs.accessKeyId,
       SEAWEEDFS_SECRET_ACCESS_KEY: seaweedfs.secretAccessKey,
     };

@@ -8,7 +8,7 @@ import { seaweedfs, seaweedfs418 } from "../../../tools/local/stores/seaweedfs";
 import { Page } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { keyInSecret } from "../../support/packaging/readme-program";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { assertWorks } from "../../support/stores/probes";
 import { minioQuickStart, seaweedfsChart, seaweedfsQuickStart } from "../../support/stores/quick-starts";
@@ -34,7 +34,7 @@ describe("the README's first program on a store with the defaults of its quick s
     const [program = ""] = new Page("README.md").blocks("ts");
     source = withEndpoint(program, store).replaceAll('"shop"', `"${namespace}"`);
     const key = { STORE_ACCESS_KEY_ID: store.accessKeyId, STORE_SECRET_ACCESS_KEY: store.secretAccessKey };
-    stack = await Stack.create({ source }, { ...cluster.variables, ...key, ...quickProgram });
+    stack = await Stack.create({ source }, { ...cluster.variables, ...key, ...programWithTsNode });
     cleanups.unshift(() => stack.remove());
     return store;
   }

@@ -12,7 +12,7 @@ import { CertificateAuthority } from "../../support/certificate-authority";
 import { gitLabScript, linkCli } from "../../support/cli/ci-templates";
 import { Page } from "../../support/docs/page";
 import { Cluster } from "../../support/kubernetes/cluster";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { runProgram } from "../../support/packaging/installed-package";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { TlsProxy } from "../../support/tls-proxy";
@@ -54,7 +54,7 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
   });
 
   async function project(source: string) {
-    const stack = await Stack.create({ source }, { ...quickProgram, AWS_EC2_METADATA_DISABLED: "true" });
+    const stack = await Stack.create({ source }, { ...programWithTsNode, AWS_EC2_METADATA_DISABLED: "true" });
     cleanups.unshift(() => stack.remove());
     fs.writeFileSync(path.join(stack.folder, "app.js"), application);
     const shell = (script: string, variables = {}) =>

@@ -4,7 +4,7 @@ import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { OwnTemporaryFolder, type FoundProcess } from "../../support/programs/leftovers";
-import { quickProgram } from "../../support/programs/program";
+import { programWithTsNode } from "../../support/programs/program";
 import { hasStackTrace, tracedRpcs } from "../../support/programs/output";
 import { comparableResources } from "../../support/programs/comparable-state";
 import { SecretScanner } from "../../support/secret-leaks/secret-scanner";
@@ -36,7 +36,7 @@ describe("the without-cluster example, on a real store", function () {
     admin = new StoreAdmin(store);
     stack = await Stack.create(
       { example: "without-cluster" },
-      { ...storeCredentials(store), ...temporary.variables, ...quickProgram },
+      { ...storeCredentials(store), ...temporary.variables, ...programWithTsNode },
     );
     await setEndpoint(stack, store);
   });

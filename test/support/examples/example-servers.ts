@@ -4,7 +4,7 @@ import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import { StoreAdmin } from "../../drivers/s3/support/store-admin";
 import { Cluster } from "../kubernetes/cluster";
-import { quickProgram } from "../programs/program";
+import { programWithTsNode } from "../programs/program";
 import { s3DriverEnvironment } from "../drivers/s3-driver-environment";
 import { Stack } from "../stack";
 import type { ExampleObjects } from "./objects";
@@ -46,7 +46,12 @@ export class ExampleServers {
       ...storeCredentials(this.store),
     },
   ): Promise<Stack> {
-    const variables = { ...ofDriver, ...this.cluster.variables, ...quickProgram, PULUMI_COSI_TRACE: "1" };
+    const variables = {
+      ...ofDriver,
+      ...this.cluster.variables,
+      ...programWithTsNode,
+      PULUMI_COSI_TRACE: "1",
+    };
     const stack = await Stack.create({ example }, variables);
     this.#stacks.push(stack);
     // The frozen examples configure the driver through its variables.

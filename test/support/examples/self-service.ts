@@ -7,7 +7,7 @@ import { modelName } from "../../../provider/models/objectstorage-v1alpha1/kinds
 import { withoutNodes } from "../../../tools/demo/without-nodes";
 import { startLocalStore } from "../../../tools/local/store";
 import type { AdminAccess, LocalStore } from "../../../tools/local/store-access";
-import { quickProgram } from "../programs/program";
+import { programWithTsNode } from "../programs/program";
 import { customResourceDefinitionsProvider } from "../providers";
 import { ctx } from "../run";
 import { Stack } from "../stack";
@@ -88,7 +88,7 @@ export class SelfService {
   async #stack(project: string, variables: Config, config: Config): Promise<Stack> {
     const stack = await Stack.create(
       { example: `self-service/${project}` },
-      { ...variables, ...quickProgram },
+      { ...variables, ...programWithTsNode },
     );
     this.#stacks.push(stack);
     if (!this.runsPods) stack.write(withoutNodes + fs.readFileSync(join(stack.folder, "index.ts"), "utf8"));

@@ -27,7 +27,7 @@ export function withUmask(octal: string): readonly [string, ...string[]] {
   return ["/bin/sh", "-c", `umask ${octal}; exec "$@"`, "sh"];
 }
 
-/** Runs the driver as users do, in a separate process with only the given environment and the compile cache. */
+/** Runs the driver as users do, in a separate process with only the given environment and the tests' caches. */
 export class DriverProcess {
   readonly pid: number;
   readonly exited: Promise<ExitStatus>;
@@ -48,6 +48,7 @@ export class DriverProcess {
         env: {
           ...runMarker,
           NODE_COMPILE_CACHE: process.env["NODE_COMPILE_CACHE"],
+          NODE_OPTIONS: process.env["NODE_OPTIONS"],
           ...env,
           AWS_EC2_METADATA_DISABLED: "true",
         },
