@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { borrowCluster } from "./kubernetes/borrowed-cluster";
 import type { Declaration, Executor, Invocation, StackExecutor } from "./sequences/executors/executor";
 import { simulatedExecutor } from "./sequences/executors/simulated";
-import { TestCluster } from "./sequences/stores/test-cluster";
+import type { TestCluster } from "./sequences/stores/test-cluster";
 import { TestStore, type Backend } from "./sequences/stores/test-store";
 import { skipIfUnavailable } from "./stores/start-or-skip";
 
@@ -10,8 +11,9 @@ export function useSimulatedStack(backend: Backend) {
   let cluster: TestCluster, store: TestStore, executor: Executor, stack: StackExecutor;
   const stops: (() => Promise<void>)[] = [];
   before(async function () {
-    cluster = await TestCluster.start();
-    stops.unshift(() => cluster.issuer.plane.stop());
+    const loan = await borrowCluster();
+    ({ cluster } = loan);
+    stops.unshift(loan.release);
     store = await skipIfUnavailable(
       this,
       backend,

@@ -15,7 +15,7 @@ export interface Shard {
   readonly count: number;
 }
 
-type Kind = "unit" | "sharedServer" | "pulumi" | "stores" | "integration";
+type Kind = "unit" | "sharedServer" | "borrowedServer" | "pulumi" | "stores" | "integration";
 
 interface Grouping {
   /** The number of batches for a number of files. */
@@ -28,6 +28,7 @@ const GROUPINGS: Readonly<Record<Kind, Grouping>> = {
   unit: { batches: (files) => files / 15, seconds: 4 },
   // One API server for each worker of a machine with two cores.
   sharedServer: { batches: (files) => Math.min(files / 5, 4), seconds: 20 },
+  borrowedServer: { batches: (files) => Math.min(files / 3, 3), seconds: 30 },
   pulumi: { batches: (files) => files, seconds: 150 },
   stores: { batches: (files) => files / 4, seconds: 60 },
   integration: { batches: (files) => files / 8, seconds: 25 },
@@ -44,6 +45,7 @@ function kindOf(file: string, graph: ImportGraph): Kind {
   // Many of these load the helpers for Pulumi without running it.
   if (loaded.has("test/support/kubernetes/shared-cluster.ts")) return "sharedServer";
   if (loaded.has("tools/toolchain/pulumi-environment.ts")) return "pulumi";
+  if (loaded.has("test/support/kubernetes/borrowed-cluster.ts")) return "borrowedServer";
   return file.startsWith("test/integration/stores/") ? "stores" : "integration";
 }
 

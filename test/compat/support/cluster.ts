@@ -9,7 +9,7 @@ import {
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
 import { startLocalControlPlane, type LocalControlPlane } from "../../../tools/local/control-plane";
-import { directFetch } from "../../../tools/local/direct-fetch";
+import { Etcd } from "../../support/kubernetes/etcd";
 import { ctx } from "../../support/run";
 import { TokenIssuer } from "../../support/stores/token-issuer";
 
@@ -74,8 +74,7 @@ export class Cluster {
    * request hashes depend on the recorded ones.
    */
   async restore(snapshot: ClusterSnapshot): Promise<void> {
-    for (const [key, object] of Object.entries(snapshot))
-      await this.#etcd("put", { key: base64(key), value: base64(JSON.stringify(object)) });
+    for (const [key, object] of Object.entries(snapshot)) await new Etcd(this.plane).put(key, object);
     for (let attempt = 1; ; attempt++) {
       const served = await this.capture();
       const missing = Object.keys(snapshot).filter((key) => !(key in served));
@@ -85,33 +84,9 @@ export class Cluster {
     }
   }
 
-  /** The etcd keys of all objects. */
-  async keys(): Promise<string[]> {
-    const range = { key: base64("/registry/"), range_end: base64("/registry0"), keys_only: true };
-    const { kvs } = (await this.#etcd("range", range)) as { kvs: { key: string }[] };
-    return kvs.map(({ key }) => Buffer.from(key, "base64").toString());
-  }
-
-  /** Deletes an object from etcd, regardless of its finalizers. */
-  async deleteKey(key: string): Promise<void> {
-    await this.#etcd("deleterange", { key: base64(key) });
-  }
-
   stop(): Promise<void> {
     return this.plane.stop();
   }
-
-  async #etcd(method: string, request: object): Promise<unknown> {
-    const body = JSON.stringify(request);
-    const response = await directFetch(`${this.plane.etcdUrl}/v3/kv/${method}`, { method: "POST", body });
-    const text = await response.text();
-    if (!response.ok) throw new Error(`etcd rejected the ${method} ${body}: ${text}`);
-    return JSON.parse(text);
-  }
-}
-
-function base64(text: string): string {
-  return Buffer.from(text).toString("base64");
 }
 
 function definedKind({ spec }: KubernetesObject): KubernetesKind {
