@@ -3,6 +3,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { AdminAccess, LocalStore, StoreAccess } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
+import { lowerHashCost } from "../../../tools/local/stores/garage-token";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { bucketProvider } from "../../support/providers";
 import { beginRun, closeConnections } from "../../support/run";
@@ -39,6 +40,7 @@ describe("a delete on Garage, where a bucket can outlive its name", () => {
     admin = store.admin ?? assert.fail();
     proxy = await GarageProxy.start(admin);
     const { secretToken: token } = await call<{ secretToken: string }>("CreateAdminToken", { scope });
+    await lowerHashCost(store.folder, token);
     const scoped = { ...store, admin: { endpoint: proxy.endpoint, token } };
     first = await startStoreDriver(scoped, {
       actionFor: ({ url }) => (refused?.test(url) ? "refuse" : "pass"),
