@@ -36,7 +36,7 @@ describe("the preload of the tests' processes", () => {
       const report = () => console.log(${JSON.stringify(require.resolve("typescript"))} in require.cache);
       report();
       pulumi.runtime.serializeFunction(() => 42).then(({ text }) => { report(); console.log(text.includes("42")); });`;
-    assert.equal(run(["-r", join(preload, "index.cjs"), "-e", script]), "false\ntrue\ntrue");
+    assert.equal(run(["--no-warnings", "-r", join(preload, "index.cjs"), "-e", script]), "false\ntrue\ntrue");
   });
 
   it("replaces ts-node only in a program that asks for it and has no tsconfig.json", () => {
