@@ -5,7 +5,7 @@ import type { KnownAccount } from "./account";
 import { requireExtensionSupport } from "./calls";
 import type { AccessInputs, CheckedInputs } from "./inputs";
 import { outputsOf, type AccessOutputs, type WaitingAccount } from "./state";
-import { requireGrantableAfterRevoke, type Grant } from "./unconfirmed-buckets";
+import { requireGrantableAfterRevoke, requireGrantableAgain, type Grant } from "./unconfirmed-buckets";
 import type { CredentialDetector } from "../../lifecycle/model";
 import type { RunContext } from "../../run/context";
 import type { Account, WorkloadSecret } from "../../run/access-records";
@@ -199,6 +199,7 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
  * the access was added. If no earlier account explains the Secret of the BucketAccess object, it has this account's key.
  *
  * @throws RejectedError if Pods may hold that key.
+ * @throws CosiError if the bucket has lost its record, so that the account could not be granted again.
  */
 export async function guardLostKey(
   ctx: RunContext,
@@ -207,6 +208,7 @@ export async function guardLostKey(
 ): Promise<void> {
   const account = accountOf(ctx, inputs);
   const uid = inputs.objects?.access.uid;
+  if (uid !== undefined) await requireGrantableAgain(ctx, inputs);
   const hasEarlierAccount = (account.record.replaced ?? olds?.retiredAccounts) !== undefined;
   if (uid === undefined || hasEarlierAccount || inputs.authenticationType === "IAM") return;
   await permitReissue(ctx, account, (secret, live) =>

@@ -20,7 +20,7 @@ import { storeOf } from "../store/operation-guard";
 import { askStore } from "../store/store-presence";
 import { accessGuard } from "./access-guard";
 import { retainedAccount } from "./existing-account";
-import type { AccessInputs } from "./inputs";
+import type { AccessInputs, CheckedInputs } from "./inputs";
 import { keyIn } from "./login";
 import { accountClient } from "./observation";
 import type { AccessOutputs } from "./state";
@@ -161,18 +161,31 @@ export async function requireGrantableAfterRevoke(
       record !== undefined &&
       !gainsRightsOn(bucketId, olds, next) &&
       (await keyHasItsRights(ctx, { ...olds, driver: next.driver }));
-    if (!passes) {
-      const outcome = `Access ${olds.logicalName} was not replaced, because its new key would gain rights on that bucket`;
-      const advice = `${confirmationAdvice(bucketId)} ${revocationAdvice}`;
-      throw new CosiError("RecordMissing", `${unrecordedBucketCause(bucketId, outcome)}. ${advice}`);
-    }
+    if (!passes) throw notReplaced(olds, bucketId);
     record.expect({ verifiedRights: olds });
   }
 }
 
+/**
+ * Call before revoking an account whose key the state lacks, in order to grant it again. That key may be in use, and
+ * nothing shows which rights it has.
+ *
+ * @throws CosiError `RecordMissing` if the new grant would be rejected.
+ */
+export async function requireGrantableAgain(ctx: RunContext, inputs: CheckedInputs): Promise<void> {
+  for (const bucketId of (await unconfirmedBuckets(ctx, inputs)) ?? [])
+    if (await lacksRecord(ctx, inputs, inputs.driver, bucketId)) throw notReplaced(inputs, bucketId);
+}
+
+function notReplaced({ logicalName }: CheckedInputs, bucketId: string): CosiError {
+  const outcome = `Access ${logicalName} was not replaced, because its new key would gain rights on that bucket`;
+  const advice = `${confirmationAdvice(bucketId)} ${revocationAdvice}`;
+  return new CosiError("RecordMissing", `${unrecordedBucketCause(bucketId, outcome)}. ${advice}`);
+}
+
 async function lacksRecord(
   ctx: RunContext,
-  access: AccessOutputs,
+  access: CheckedInputs,
   driver: Grant["driver"],
   bucketId: string,
 ): Promise<boolean> {
