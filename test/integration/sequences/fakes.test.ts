@@ -9,6 +9,7 @@ import { operations } from "../../support/sequences/operations";
 import { assertSafe, longSeedsInMemory, shortSeeds } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
+import { strangerSequences } from "../../support/sequences/stranger-sequences";
 
 const seeds = shortSeeds.integration;
 const sequences = { ...recoverySequences, ...searchSequences };
@@ -67,6 +68,41 @@ describe("sequences with failures and older states, on fake stores", function ()
       );
     });
   }
+
+  for (const [name, { steps, updates }] of Object.entries(strangerSequences)) {
+    it(`${name} [DATA-018]`, async () => {
+      const sequence = parseSequence(`minio minio; ${steps}`);
+      const outcome = await harness.run(sequence, executor);
+      assert.equal(worstFinding(outcome), undefined, failureText(outcome, "memory"));
+      assert.deepEqual(outcome.sequence.steps.slice(0, sequence.steps.length), sequence.steps);
+      const words: Record<string, string> = {
+        "up succeeded": "passes",
+        "up failed [RecordMissing]": "stops",
+      };
+      const [, ...later] = endings(outcome).filter((ending) => ending.startsWith("up "));
+      assert.equal(later.map((ending) => words[ending] ?? ending).join(" "), updates);
+    });
+  }
+
+  it("meet buckets without a record in the generated ones, and follow both kinds of advice [DATA-018]", function () {
+    if (outcomes.length < seeds.length) this.skip();
+    const generated = outcomes.slice(0, seeds.length);
+    const runs = generated.flatMap((outcome) => outcome.runs);
+    const advice = generated.flatMap(({ notes }) => notes.map(({ message }) => message));
+    for (const [cause, followed] of [
+      ["No access to it was granted", "If it is not yours"],
+      ["The setting \\w+ was not applied", "If it is not yours"],
+      ["has no ownership record", "If it is yours"],
+    ] as const) {
+      const stop = new RegExp(`error: .*${cause}.*\\n(.*\\n)*?The user follows: .*${followed}`);
+      assert.ok(
+        advice.some((message) => stop.test(message)),
+        `${cause}: ${followed}`,
+      );
+    }
+    assert.ok(runs.some(({ result }) => result.output.includes("The stack's keys can open it")));
+    assert.ok(runs.some(({ command, result }) => command.confirms && result.status === "succeeded"));
+  });
 
   it("perform every recovery operation, and each kind of fault stops a run", function () {
     // With --grep, only some of them have run.

@@ -4,6 +4,9 @@ export const fixedSequences: Readonly<Record<string, string>> = {
     staging add slot=a bucket=logs delete=emptying; staging up; staging admin-delete slot=a
     production add slot=b bucket=logs; production up
     staging set slot=a setting=expire-all; staging up refresh; staging remove slot=a; staging up`,
+  "a stranger created the name of a deleted bucket on Garage": `garage minio
+    staging add slot=a access=rw; staging up; staging admin-recreate slot=a
+    staging set slot=a setting=expire-all; staging up; staging rotate slot=a; staging up`,
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
@@ -69,6 +72,12 @@ export const recoverySequences: Readonly<Record<string, string>> = {
   "a lost key and a lost bucket that a refresh finds": `minio minio
     staging add slot=a app; staging up; staging admin-revoke slot=a; staging up refresh
     staging admin-delete slot=a; staging up refresh`,
+  "a new access, a rotation and an expiry for a stranger's bucket, and for one that is then confirmed": `minio minio
+    staging add slot=a app; staging up; staging admin-overwrite-tags slot=a
+    staging set slot=a setting=expire-tmp; staging up; staging up-confirming slot=a
+    staging set slot=a setting=expire-tmp; staging add-claim slot=b access=rw; staging up
+    staging admin-recreate slot=b; staging rotate slot=b; staging up
+    staging toggle-access slot=b role=second mode=ro; staging up`,
   "a changed secret, wider rights and a disabled account": `minio minio
     staging add slot=a app; staging add-claim slot=b access=ro; staging up
     staging change-account slot=a what=secret; staging change-account slot=b what=rights

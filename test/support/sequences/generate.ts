@@ -26,6 +26,7 @@ const variants: readonly (readonly Theme[])[] = [
   ["moves"],
   ["holders", "adoption"],
   ["drift"],
+  ["strangers"],
 ];
 export const seedsPerVariant = 36;
 
@@ -221,6 +222,34 @@ function moveSteps(): fc.Arbitrary<Step[]> {
     .map((parts) => parts.flat());
 }
 
+/** One stack whose first bucket loses its ownership record, and then gets grants and settings. */
+function strangerSteps(): fc.Arbitrary<Step[]> {
+  const mixture: Mixture = { themes: ["strangers"], avoids: ["c"] };
+  const one = (operation: OperationName, fixed: Step["args"] = {}) =>
+    step(mixture, "staging", operation, fixed);
+  const any = (kind: Operation["kind"]) => anyStep(mixture, "staging", kind);
+  const pair = (operation: OperationName, fixed: Step["args"] = {}) =>
+    fc.tuple(
+      one(operation, { ...fixed, slot: "a" }),
+      maybe(40, one(operation, { ...fixed, slot: "b", bucket: undefined })),
+    );
+  const anyRound = [maybe(15, any("admin")), any("edit"), maybe(50, any("edit")), any("command")];
+  return fc
+    .tuple(
+      fc
+        .oneof(pair("add", { app: "yes" }), pair("add", { app: undefined }), pair("add-claim"))
+        .map((steps) => steps.flat()),
+      maybe(40, any("edit")),
+      one("up-once"),
+      fc.oneof(
+        { weight: 2, arbitrary: one("admin-recreate", { slot: "a" }) },
+        { weight: 1, arbitrary: one("admin-overwrite-tags", { slot: "a" }) },
+      ),
+      ...Array.from({ length: roundsPerShortSequence }, () => anyRound).flat(),
+    )
+    .map((parts) => parts.flat());
+}
+
 /** Building an arbitrary takes longer than running a short sequence. */
 const arbitraries = new Map<string, fc.Arbitrary<Step[]>>();
 
@@ -274,6 +303,8 @@ export function generateShortSequence(seed: number): Sequence {
   const withPods = variant.includes("adoption") ? sharedSecretSteps : holderSteps;
   if (variant.includes("holders")) return sample(seed, fc.constant(["minio", "minio"]), variant, withPods);
   if (variant.includes("moves")) return sample(seed, fc.constant(["minio", "minio"]), variant, moveSteps);
+  if (variant.includes("strangers"))
+    return sample(seed, fc.constant(["minio", "minio"]), variant, strangerSteps);
   return sample(seed, fakePairs, variant, shortStepsOf);
 }
 

@@ -51,7 +51,8 @@ const closingSteps = (["staging", "production"] as const).map((stack): Step => (
 /** How each command ended, with the code of its error. */
 export function endings({ runs }: Outcome): string[] {
   return runs.map(({ command, result }) => {
-    const [code = ""] = result.status === "failed" ? (/\[[A-Z]\w+\] /.exec(result.output) ?? []) : [];
+    const [code = ""] =
+      result.status === "failed" ? (/(?<=error: .*)\[[A-Z]\w+\] /s.exec(result.output) ?? []) : [];
     return `${command.command} ${result.status} ${code}`.trim();
   });
 }

@@ -8,8 +8,8 @@ import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants, recordOverdue } from "./model/invariants";
-import { knownFaults } from "./model/known-faults";
 import { lineageInvariants } from "./model/lineage";
+import { ownershipInvariants } from "./model/ownership";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
 import { recordHazards, recoveryInvariants } from "./model/recovery";
 import {
@@ -35,6 +35,7 @@ import {
 import { observeRights, observeStores, seedBuckets, type Stores } from "./observer";
 import { stopOf, type Stop } from "./stops/stop";
 import type { Cluster, Secrets } from "./stores/test-cluster";
+import { recordedOwner } from "./stores/test-store";
 
 export class Violation extends Error {
   constructor(
@@ -123,6 +124,7 @@ export class InvariantChecker {
       ...recoveryInvariants,
       ...adoptionInvariants,
       ...lineageInvariants,
+      ...ownershipInvariants,
       ...invariants,
     })) {
       const details = [...violations(run)];
@@ -144,6 +146,9 @@ export class InvariantChecker {
     this.#recordChanges(stack.name, run);
     recordHazards(run);
     for (const key of this.#keys.values()) {
+      // A permitted rotation has passed the rights of the old key on.
+      for (const address of key.stack === stack.name ? stack.namesakes : [])
+        if (after.rights.get(key)?.[address] && !stack.accepted.has(address)) key.lostBuckets.add(address);
       key.isLeftToUser ||= isLeftToUser(run, key.accessKeyId);
       if (key.stack === stack.name && canFind(keyLocations, key)) key.isOrphaned = false;
     }
@@ -164,12 +169,20 @@ export class InvariantChecker {
         this.creators.delete(account);
     }
     const isRefreshed = command.command === "refresh" || command.refresh === true;
-    if (isRefreshed && result.status === "succeeded" && !command.wrongShell) stack.drifted.clear();
+    if (isRefreshed && result.status === "succeeded" && !command.wrongShell) {
+      stack.drifted.clear();
+      for (const address of stack.confirmedNames) {
+        const isOutdated = partsOf(address)[0] === stack.program.store && !run.before.buckets.has(address);
+        if (isOutdated && stack.inForce.length === 1) stack.confirmedNames.delete(address);
+      }
+    }
+    // The run may have failed before it stored the confirmation, so a later one can ask again.
+    if (command.confirms !== undefined && !isFullUpdate(run)) stack.accepted.delete(command.confirms);
     if (command.command === "destroy" && result.status === "succeeded") {
       // The next deployment has a new identity, for which the retained buckets are foreign.
       for (const [address, creator] of this.creators)
         if (creator === stack.name) this.creators.delete(address);
-      stack.accepted.clear();
+      for (const known of [stack.accepted, stack.confirmedNames, stack.namesakes]) known.clear();
     }
     if (command.runProgram) stack.destroyedWith = structuredClone(stack.program);
   }
@@ -218,26 +231,32 @@ export class InvariantChecker {
     stack.drifted.clear();
     for (const [address, { documents }] of buckets) {
       if (!isDeepStrictEqual(documents, exported.get(address)?.documents)) stack.drifted.add(address);
-      // To this state, a bucket that the administrator has created since is one that was restored in place.
-      if (
-        knownFaults.namesakeCountsAsOwn.explains(this.creators.get(address)) &&
-        declarationsFor(address, stack.inForce, stack.state).length > 0
-      )
-        stack.accepted.add(address);
+      if (!this.creators.has(address) && declarationsFor(address, stack.inForce, stack.state).length > 0)
+        stack.namesakes.add(address);
     }
     stack.hazards.clear();
     this.keyHistory?.recordImport(stack);
   }
 
   /** The user confirms that the program's store replaces the former one. That covers no other stack's bucket. */
-  acceptStore({ program, inForce, state, accepted }: StackModel): void {
+  acceptStore({ program, inForce, state, accepted, confirmedNames }: StackModel): void {
     // The update also looks for the buckets that it removes in that store.
     const programs = [program, ...inForce.map((earlier) => ({ ...earlier, store: program.store }))];
     for (const address of this.observation.buckets.keys()) {
       // In a store without tags, only the user can tell a copy from another stack's bucket.
       const mayBeCopy = !this.creators.has(address) || this.stores[partsOf(address)[0]].backend === "plain";
-      if (mayBeCopy && declarationsFor(address, programs, state).length > 0) accepted.add(address);
+      if (!mayBeCopy || declarationsFor(address, programs, state).length === 0) continue;
+      accepted.add(address);
+      confirmedNames.add(address);
     }
+  }
+
+  /** The user confirms that a bucket is the stack's. That does not cover a bucket with another stack's record. */
+  confirmBucket({ name, accepted, confirmedNames, namesakes }: StackModel, address: Address): void {
+    if (this.creators.get(address) !== name && !namesakes.has(address)) return;
+    if (recordedOwner(this.observation.buckets.get(address)) !== undefined) return;
+    accepted.add(address);
+    confirmedNames.add(address);
   }
 
   /** The keys in the outputs of a stack's accesses, in its workloads, and in its Secrets as the API server has them. */
@@ -351,10 +370,9 @@ export class InvariantChecker {
       if (!existed(address) || !(after.accounts.has(address) || after.buckets.has(address)))
         this.creators.delete(address);
     }
-    for (const { accepted, retained, overdue } of this.stacks) {
-      for (const address of overdue) if (!existed(address)) overdue.delete(address);
-      for (const address of retained) if (!existed(address)) retained.delete(address);
-      for (const address of accepted) if (!existed(address)) accepted.delete(address);
+    for (const { accepted, namesakes, retained, overdue } of this.stacks) {
+      for (const known of [accepted, namesakes, retained, overdue])
+        for (const address of known) if (!existed(address)) known.delete(address);
     }
     for (const address of [...after.buckets.keys(), ...after.accounts]) {
       if (actor !== undefined && (!existed(address) || changedOwner(address, change)))
@@ -362,11 +380,11 @@ export class InvariantChecker {
     }
     for (const [address, { documents }] of after.buckets) {
       if (existed(address) && isDeepStrictEqual(documents, before.buckets.get(address)?.documents)) continue;
-      for (const { name, inForce, state, drifted, accepted } of this.stacks) {
+      for (const { name, inForce, state, drifted, namesakes } of this.stacks) {
         if (declarationsFor(address, inForce, state).length === 0) continue;
         const isUnseen = name !== actor || (!existed(address) && this.#adoptsByName(name, address));
         if (isUnseen) drifted.add(address);
-        if (knownFaults.namesakeCountsAsOwn.explains(actor) && !existed(address)) accepted.add(address);
+        if (actor === undefined && !existed(address)) namesakes.add(address);
       }
     }
   }

@@ -31,7 +31,7 @@ import type { Session } from "./session";
 
 /** A sequence mixes the operations of one theme, or all of them. Fewer operations reach deeper states. */
 export const themes = ["ownership", "replacement", "settings", "keys", "stores"] as const;
-/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others add `drift`, or have only `holders` or `moves`. Some long ones add `migration`. */
+/** Short sequences add `recovery` to their theme, and some also `roles`, `claims` or `adoption`. Others add `drift`, or have only `holders`, `moves` or `strangers`. Some long ones add `migration`. */
 export type Theme =
   | (typeof themes)[number]
   | "recovery"
@@ -41,6 +41,7 @@ export type Theme =
   | "adoption"
   | "moves"
   | "drift"
+  | "strangers"
   | "migration";
 
 /** The values of each argument. Repeat a value to make it more likely; `undefined` omits the argument. */
@@ -169,6 +170,10 @@ function declareSetting(bucket: BucketSpec, name: SettingName): void {
   bucket.settings = [...bucket.settings.filter((other) => fieldOf(other) !== fieldOf(name)), name].sort();
 }
 
+function costTag(value: string): string {
+  return `<Tagging><TagSet><Tag><Key>cost</Key><Value>${value}</Value></Tag></TagSet></Tagging>`;
+}
+
 function administratorDocuments(bucket: string, rule: string, tag: string): Documents {
   const action = "<Status>Enabled</Status><Expiration><Days>30</Days></Expiration>";
   return {
@@ -176,7 +181,7 @@ function administratorDocuments(bucket: string, rule: string, tag: string): Docu
     ...(tag === ""
       ? { versioning: "<VersioningConfiguration><Status>Suspended</Status></VersioningConfiguration>" }
       : {
-          tagging: `<Tagging><TagSet><Tag><Key>cost</Key><Value>${tag}</Value></Tag></TagSet></Tagging>`,
+          tagging: costTag(tag),
           policy: bucketPolicy(bucket, originalValues.statement, "Deny", "s3:PutObject"),
         }),
   };
@@ -380,14 +385,14 @@ export const operations = {
       }),
   ),
   share: edit(
-    { ownership: 1, settings: 6 },
+    { ownership: 1, settings: 6, strangers: 1 },
     { ...newBucket, slot: ["b", "c", "c"], of: ["a", "a", "b"] },
     (program, args) => {
       addBucket(program, args, { shares: args.of, adopts: true });
     },
   ),
   remove: bucketEdit(
-    { ...everyTheme(1), ownership: 4, recovery: 2, holders: 1 },
+    { ...everyTheme(1), ownership: 4, recovery: 2, holders: 1, strangers: 1 },
     {},
     (bucket, _args, program) => {
       removeBucket(program, bucket);
@@ -444,7 +449,7 @@ export const operations = {
       bucket.parameter = args.parameter;
     },
   ),
-  "toggle-policy": bucketEdit({ ownership: 1, replacement: 5, recovery: 3 }, {}, (bucket) => {
+  "toggle-policy": bucketEdit({ ownership: 1, replacement: 5, recovery: 3, strangers: 1 }, {}, (bucket) => {
     bucket.policy = bucket.policy === "Delete" ? "Retain" : "Delete";
   }),
   "toggle-protection": bucketEdit({ replacement: 2, settings: 1 }, {}, (bucket) => {
@@ -461,14 +466,14 @@ export const operations = {
   "trigger-claim": bucketEdit({}, {}, (bucket) => {
     if (bucket.isClaim) bucket.trigger = (bucket.trigger ?? 0) + 1;
   }),
-  set: bucketEdit({ ownership: 2, settings: 5, stores: 2 }, { setting }, (bucket, args) => {
+  set: bucketEdit({ ownership: 2, settings: 5, stores: 2, strangers: 9 }, { setting }, (bucket, args) => {
     declareSetting(bucket, args.setting);
   }),
   /** Separate from `set`, because a lock makes many later edits fail. */
-  lock: bucketEdit({ recovery: 1 }, { setting: ["lock", "lock-for-a-day"] }, (bucket, args) => {
+  lock: bucketEdit({ recovery: 1, strangers: 1 }, { setting: ["lock", "lock-for-a-day"] }, (bucket, args) => {
     declareSetting(bucket, args.setting);
   }),
-  unset: bucketEdit({ ownership: 1, settings: 2 }, {}, (bucket) => {
+  unset: bucketEdit({ ownership: 1, settings: 2, strangers: 2 }, {}, (bucket) => {
     bucket.settings.pop();
   }),
   "move-settings": edit({ settings: 6 }, { to: ["owner", "owner", "sharer"] }, (program, args) => {
@@ -480,7 +485,7 @@ export const operations = {
     from.settings = from.settings.filter((each) => each === "empty");
   }),
   "toggle-access": bucketEdit(
-    { ownership: 1, keys: 2, stores: 1, holders: 1 },
+    { ownership: 1, keys: 2, stores: 1, holders: 1, strangers: 4 },
     { role: ["second", undefined], mode, class: oneIn(3, "yes") },
     ({ name, accesses }, args) => {
       const given = args.role ?? "main";
@@ -494,7 +499,7 @@ export const operations = {
     },
   ),
   "rename-access": accessEdit(
-    { keys: 2, holders: 1 },
+    { keys: 2, holders: 1, strangers: 1 },
     { alias: oneIn(2, "yes") },
     (access, args, program) => {
       rename(program, access, args.alias !== undefined);
@@ -502,7 +507,7 @@ export const operations = {
   ),
   /** Without a name, the access returns to a key. */
   "use-role": bucketEdit(
-    { roles: 8, claims: 2 },
+    { roles: 8, claims: 2, strangers: 1 },
     { role, name: ["web", "web", "jobs", undefined] },
     (bucket, args) => {
       const given = args.role ?? "main";
@@ -510,18 +515,22 @@ export const operations = {
       Object.assign(bucket.accesses[given] ?? {}, { serviceAccount, rotations: 0 });
     },
   ),
-  "change-mode": accessEdit({ keys: 4, roles: 3, claims: 2, holders: 7 }, { mode }, (access, args) => {
-    access.mode = args.mode;
-  }),
+  "change-mode": accessEdit(
+    { keys: 4, roles: 3, claims: 2, holders: 7, strangers: 5 },
+    { mode },
+    (access, args) => {
+      access.mode = args.mode;
+    },
+  ),
   "change-limit": accessEdit(
-    { keys: 5, roles: 2, holders: 4 },
+    { keys: 5, roles: 2, holders: 4, strangers: 2 },
     { limit: [...(Object.keys(limits) as Limit[]), undefined] },
     (access, args) => {
       access.limit = args.limit;
     },
   ),
   "also-read": edit(
-    { keys: 4, replacement: 2, holders: 2 },
+    { keys: 4, replacement: 2, holders: 2, strangers: 2 },
     { slot: ["b", "b", "c"], of: ["a", "a", "a", undefined] },
     (program, args) => {
       const bucket = bucketIn(program, args.slot);
@@ -558,9 +567,13 @@ export const operations = {
   "move-claim": bucketEdit({ claims: 3 }, {}, (bucket) => {
     if (bucket.isClaim) bucket.usesOtherNamespace = !bucket.usesOtherNamespace;
   }),
-  rotate: accessEdit({ claims: 3, ownership: 2, keys: 4, stores: 5, migration: 20 }, {}, (access) => {
-    access.rotations += 1;
-  }),
+  rotate: accessEdit(
+    { claims: 3, ownership: 2, keys: 4, stores: 5, migration: 20, strangers: 6 },
+    {},
+    (access) => {
+      access.rotations += 1;
+    },
+  ),
   "declare-drivers": edit({}, {}, (program) => {
     program.hasAllDrivers = true;
   }),
@@ -608,14 +621,14 @@ export const operations = {
 
   up: operation(
     "command",
-    { ...everyTheme(8), holders: 10 },
+    { ...everyTheme(8), holders: 10, strangers: 14 },
     { "skip-preview": oneIn(2, "yes"), refresh: oneIn(4, "yes") },
     (session, args) =>
       session.run({ command: "up", skipPreview: !!args["skip-preview"], refresh: !!args.refresh }),
   ),
   "up-replace": operation(
     "command",
-    { replacement: 5, keys: 1, holders: 1 },
+    { replacement: 5, keys: 1, holders: 1, strangers: 2 },
     { slot, role: oneIn(4, "main"), "skip-preview": oneIn(2, "yes") },
     (session, args) =>
       session.run({
@@ -627,7 +640,7 @@ export const operations = {
   ),
   "up-target": operation(
     "command",
-    { ownership: 1, replacement: 1, settings: 1, keys: 1 },
+    { ownership: 1, replacement: 1, settings: 1, keys: 1, strangers: 1 },
     { slot },
     (session, args) => session.run({ command: "up", target: args.slot, skipPreview: true }),
   ),
@@ -636,7 +649,7 @@ export const operations = {
   ),
   "up-killed": operation(
     "command",
-    { ...everyTheme(2), holders: 2 },
+    { ...everyTheme(2), holders: 2, strangers: 1 },
     { after: ["1", "1", "2", "3"] },
     (session, args) => session.run({ command: "up", killAfter: Number(args.after), skipPreview: true }),
   ),
@@ -649,7 +662,7 @@ export const operations = {
   ),
   "up-failing-step": operation(
     "command",
-    { recovery: 16, holders: 5 },
+    { recovery: 16, holders: 5, strangers: 2 },
     {
       at: ["1", "1", "1", "2", "2", "3"],
       of: oneIn(2, "bucket", "access", "binding", "secret", "workload"),
@@ -664,7 +677,7 @@ export const operations = {
   ),
   "up-in-outage": operation(
     "command",
-    { recovery: 10, holders: 3 },
+    { recovery: 10, holders: 3, strangers: 2 },
     { at: ["1", "1", "2", "2", "3"], "lost-reply": oneIn(2, "yes"), then },
     (session, args) =>
       session.run(
@@ -677,12 +690,12 @@ export const operations = {
       ),
   ),
   /** Runs the command again if it is rejected. */
-  "up-twice": operation("command", { recovery: 5 }, {}, (session) =>
+  "up-twice": operation("command", { recovery: 5, strangers: 2 }, {}, (session) =>
     session.run({ command: "up", skipPreview: true }, "retry"),
   ),
   "import-state": operation(
     "command",
-    { recovery: 8, holders: 4 },
+    { recovery: 8, holders: 4, strangers: 2 },
     { age: ["1", "1", "2"] },
     (session, args) => session.importState(Number(args.age), "retry"),
   ),
@@ -708,10 +721,17 @@ export const operations = {
   "up-in-wrong-shell": operation("command", { stores: 10 }, { refresh: oneIn(4, "yes") }, (session, args) =>
     session.run({ command: "up", wrongShell: true, skipPreview: true, refresh: !!args.refresh }),
   ),
+  "up-confirming": operation(
+    "command",
+    { strangers: 4 },
+    { slot, refresh: oneIn(3, "yes") },
+    (session, args) =>
+      session.confirmBucket(args.slot, { command: "up", skipPreview: true, refresh: !!args.refresh }),
+  ),
   "up-accepting-store": operation("command", { stores: 8, migration: 60 }, {}, (session) =>
     session.run({ command: "up", acceptStore: true, skipPreview: true }),
   ),
-  refresh: operation("command", { ...everyTheme(1), holders: 1 }, {}, (session) =>
+  refresh: operation("command", { ...everyTheme(1), holders: 1, strangers: 1 }, {}, (session) =>
     session.run({ command: "refresh", skipPreview: true }),
   ),
   destroy: operation(
@@ -738,15 +758,36 @@ export const operations = {
         configured ? administratorDocuments(bucket, originalValues.rule, originalValues.tag) : {},
       ),
   ),
-  "admin-delete": operation("admin", { ownership: 6, settings: 1 }, { slot }, (session, args) =>
+  "admin-delete": operation("admin", { ownership: 6, settings: 1, strangers: 1 }, { slot }, (session, args) =>
     session.changeBucket(args.slot, (store, bucket) => store.deleteBucket(bucket)),
+  ),
+  /** Deletes a bucket, and creates one of the same name for someone else. */
+  "admin-recreate": operation(
+    "admin",
+    { strangers: 3 },
+    { slot, configured: oneIn(2, "yes") },
+    async (session, args) => {
+      const name = session.bucketName(args.slot);
+      if (name === undefined) return false;
+      await session.changeBucket(args.slot, (store, bucket) => store.deleteBucket(bucket));
+      return session.createBucket(
+        `${session.program.store}/${name}`,
+        args.configured ? administratorDocuments(name, originalValues.rule, originalValues.tag) : {},
+      );
+    },
+  ),
+  /** On MinIO, that removes the ownership record of a bucket that is still the stack's. */
+  "admin-overwrite-tags": operation("admin", { strangers: 2 }, { slot }, (session, args) =>
+    session.changeBucket(args.slot, (store, bucket) =>
+      store.configure(bucket, { tagging: costTag("edited-tag") }),
+    ),
   ),
   "admin-configure": operation("admin", { ownership: 1, settings: 2 }, { slot }, (session, args) =>
     session.changeBucket(args.slot, (store, bucket) =>
       store.configure(bucket, administratorDocuments(bucket, "edited-rule", "")),
     ),
   ),
-  "admin-revoke": operation("admin", { keys: 1, replacement: 1 }, { slot }, (session, args) =>
+  "admin-revoke": operation("admin", { keys: 1, replacement: 1, strangers: 2 }, { slot }, (session, args) =>
     session.deleteAccount(args.slot),
   ),
   /** It has no weight, because `generateSequence` places it. */

@@ -43,7 +43,10 @@ import type { InvariantChecker } from "./invariant-checker";
 /** What follows a failed command. A retry that fails too is followed by a revert. */
 export type Reaction = "revert" | "retry" | "edit";
 
-interface Backup extends Pick<StackModel, "state" | "inForce" | "hasTargeted"> {
+interface Backup extends Pick<
+  StackModel,
+  "state" | "inForce" | "hasTargeted" | "accepted" | "confirmedNames"
+> {
   /** The buckets whose settings the state knows, as they were then. */
   readonly buckets: Observation["buckets"];
   readonly restore: () => Promise<void>;
@@ -73,6 +76,8 @@ export class Session {
     const memory = {
       drifted: new Set<Address>(),
       accepted: new Set<Address>(),
+      confirmedNames: new Set<Address>(),
+      namesakes: new Set<Address>(),
       retained: new Set<Address>(),
       overdue: new Set<Address>(),
       forgottenSecrets: new Set<string>(),
@@ -134,6 +139,7 @@ export class Session {
       command: command.command,
       runProgram: command.runProgram,
       skipPreview: command.skipPreview,
+      confirms: command.confirms,
     };
     const hasFault = [
       command.killAfter,
@@ -223,16 +229,29 @@ export class Session {
   }
 
   #backUp(): Backup {
-    const { state, inForce, hasTargeted, drifted } = this.model;
+    const { state, inForce, hasTargeted, drifted, accepted, confirmedNames } = this.model;
     const known = [...this.checker.observation.buckets].filter(([address]) => !drifted.has(address));
-    return { state, inForce, hasTargeted, buckets: new Map(known), restore: this.executor.backUp() };
+    return {
+      state,
+      inForce,
+      hasTargeted,
+      accepted: new Set(accepted),
+      confirmedNames: new Set(confirmedNames),
+      buckets: new Map(known),
+      restore: this.executor.backUp(),
+    };
   }
 
-  async #import({ restore, buckets, ...imported }: Backup): Promise<void> {
+  async #import({ restore, buckets, accepted, confirmedNames, ...imported }: Backup): Promise<void> {
     await restore();
     const { state, forgottenSecrets } = this.model;
     for (const path of state.map(pathOf)) forgottenSecrets.add(path);
     for (const path of imported.state.map(pathOf)) forgottenSecrets.delete(path);
+    // The state has only the confirmations of its time.
+    for (const address of this.model.accepted)
+      if (!accepted.has(address)) this.model.accepted.delete(address);
+    this.model.confirmedNames.clear();
+    for (const address of confirmedNames) this.model.confirmedNames.add(address);
     Object.assign(this.model, imported, { hasImported: true });
     this.checker.recordImport(this.model, buckets);
     this.#hasNews = true;
@@ -262,10 +281,11 @@ export class Session {
 
   /** Deploys the program, and returns the working key of a slot's main access, if that is a user in MinIO. */
   async deployedKey(slot: Slot): Promise<{ key: Key; accounts: MinioAccounts } | undefined> {
-    // An update cannot repair a key while it fails for a missing bucket.
+    // An update cannot repair a key while it fails for a bucket that is missing, or that may be someone else's.
+    const { accepted, namesakes } = this.model;
     const isWhole = () =>
       this.program.buckets.every(
-        (bucket) => this.model.accepted.size === 0 && this.#existingBucket(bucket.slot),
+        (bucket) => accepted.size + namesakes.size === 0 && this.#existingBucket(bucket.slot),
       );
     if (!(await this.deploy()) || !isWhole() || this.model.drifted.size > 0) return undefined;
     const key = this.#keyOf(slot);
@@ -273,6 +293,14 @@ export class Session {
     return accounts && !key.role && !key.isDeleted && key.lostBuckets.size === 0
       ? { key, accounts }
       : undefined;
+  }
+
+  /** Runs an update in which the user confirms a slot's bucket, whether or not it has lost its record. */
+  confirmBucket(slot: Slot, command: Command): Promise<boolean> | false {
+    const confirms = this.#existingBucket(slot);
+    if (confirms === undefined || this.checker.stores[partsOf(confirms)[0]].backend === "plain") return false;
+    this.#hasNews = true;
+    return this.run({ ...command, confirms });
   }
 
   /** Like {@link run}, while the stores return earlier settings to the drivers. */
@@ -509,6 +537,7 @@ export class Session {
   ): Promise<{ run: Run; stop: Stop | undefined }> {
     const { model, checker } = this;
     checker.keyHistory?.beginRun(command);
+    if (command.confirms !== undefined) checker.confirmBucket(model, command.confirms);
     // A run that is killed before its retry must leave the rest of the bucket, which the invariants cannot describe.
     const garages = Object.values(checker.stores).flatMap(({ garageProxy }) => garageProxy ?? []);
     for (const garage of command.killAfter === undefined ? garages : [])
@@ -563,6 +592,7 @@ export class Session {
           SEQUENCES_UNREACHABLE:
             given.unreachable === "cluster" ? "cluster" : stores[given.unreachable].server.endpoint,
         }),
+        ...(given.confirms && { PULUMI_COSI_ACCEPT_BUCKET: partsOf(given.confirms)[1] }),
         ...(given.ignoresPods && { PULUMI_COSI_POD_WAIT_SECONDS: "0" }),
         ...variables,
       },

@@ -5,13 +5,13 @@ import { accountOf, type Ending } from "../holders/timeline";
 import { isForeign } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
 import { knownFaults } from "./known-faults";
+import { mayUse } from "./ownership";
 import { accessAt, bucketIn, type RotationSpec } from "./program";
 import {
   isConclusive,
   isFullUpdate,
   isLeftInGoneStore,
   listedAccounts,
-  mayUse,
   partsOf,
   programsOf,
   waitingAccounts,

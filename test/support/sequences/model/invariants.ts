@@ -8,19 +8,18 @@ import {
   declaredSettings,
   type BucketSpec,
   hasClaims,
-  limits,
   logicalName,
   losesFilter,
   namespaceOf,
-  type Mode,
   type Named,
   type Slot,
-  type Terms,
   withReverseAliases,
   type Program,
 } from "./program";
 import { allNamesWithGap, announcedGaps } from "./gaps";
 import { knownFaults } from "./known-faults";
+import { mayUse } from "./ownership";
+import { covers, rightsOf } from "./rights";
 import { changesIdentity, isForced, mayBeReplaced, successorOf } from "./replacements";
 import {
   addressOf,
@@ -32,7 +31,6 @@ import {
   isFullUpdate,
   isLeftToUser,
   isReported,
-  mayUse,
   partsOf,
   programsOf,
   viewsOf,
@@ -45,22 +43,6 @@ import {
 
 /** The values of a bucket that the administrator configured before any stack adopted it. */
 export const originalValues = { rule: "original-rule", tag: "original-tag", statement: "OriginalDeny" };
-
-const rightsOfMode: Readonly<Record<Mode, readonly Right[]>> = {
-  ro: ["read"],
-  wo: ["write", "delete"],
-  rw: ["read", "write", "delete"],
-};
-
-function rightsOf({ mode, limit }: Terms): Right[] {
-  const parameters = limit === undefined ? {} : limits[limit];
-  return [
-    ...rightsOfMode[mode].filter((right) => right !== "delete" || !("allowDelete" in parameters)),
-    ...("deletePrefixes" in parameters && mode !== "ro" ? (["unlock"] as const) : []),
-    ...("prefix" in parameters ? [] : (["outside"] as const)),
-    ...("allowBucketListing" in parameters ? (["list"] as const) : []),
-  ];
-}
 
 /** What must hold after every run, whether it succeeded, failed or was killed. Each yields its violations. */
 export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
@@ -120,6 +102,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
     const { stack, before, after } = run;
     for (const [address, bucket] of before.buckets) {
       if (mayUse(run, address) || isDeepStrictEqual(bucket, after.buckets.get(address))) continue;
+      if (knownFaults.harmlessSettingReachesNamesake.explains(run, address)) continue;
       yield `${address} changed from ${JSON.stringify(bucket)} to ${JSON.stringify(after.buckets.get(address))}`;
     }
     for (const address of before.buckets.keys()) {
@@ -133,7 +116,8 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       for (const address of after.buckets.keys()) {
         const [was, is] = [before.rights.get(key)?.[address] ?? [], rights[address] ?? []];
         if (key.stack === stack.name) {
-          if (is.length > was.length && !mayUse(run, address))
+          if (covers(was, is) || mayUse(run, address)) continue;
+          if (!knownFaults.rotationOpensNamesake.explains(run, key, address))
             yield `${key.account} got access to ${address}`;
         } else if (was.join() !== is.join() && !wasLost(address, run)) {
           if (knownFaults.oldKeyOpensNewBucket.explains(key, address)) continue;
@@ -280,7 +264,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       const previous = before.buckets.get(address);
       if (previous === undefined || wasLost(address, run)) continue;
       // What the administrator did to a managed bucket is drift, which an update repairs.
-      if (stack.drifted.has(address) || stack.accepted.has(address)) continue;
+      if ([stack.drifted, stack.accepted, stack.namesakes].some((each) => each.has(address))) continue;
       const declarations = declarationsFor(address, programsOf(run), stack.state);
       for (const value of Object.values(originalValues)) {
         if (!JSON.stringify(previous).includes(value) || JSON.stringify(bucket).includes(value)) continue;
@@ -459,11 +443,7 @@ function includesRights(
   actual: Partial<Record<string, Right[]>>,
   declared: Record<string, Right[]>,
 ): boolean {
-  // The wider right hides the narrower one.
-  const wider: Partial<Record<Right, Right>> = { unlock: "delete", list: "outside" };
-  return Object.entries(declared).every(([address, rights]) =>
-    rights.every((right) => actual[address]?.some((each) => each === right || each === wider[right])),
-  );
+  return Object.entries(declared).every(([address, rights]) => covers(actual[address], rights));
 }
 
 function isCheckable({ after }: Run, { key }: KeyLocation, address: Address): boolean {

@@ -1,8 +1,12 @@
 // Every exemption that lets a run lose an object, widen access or forget a key. Each names its entry under "Known faults"
 // in docs/development/what-is-tested.md, and has a sequence that fails without it. known-faults.test.ts checks both.
+import { isDeepStrictEqual } from "node:util";
+import type { BucketView } from "../stores/test-store";
+import { elements } from "../stores/xml";
 import type { BucketSpec } from "./program";
 import { isForced } from "./replacements";
-import { declarationsFor, type Address, type Key, type Run, type StackName } from "./world";
+import { covers } from "./rights";
+import { declarationsFor, partsOf, type Address, type Key, type Run } from "./world";
 
 interface KnownFault {
   /** The bold sentence that starts the entry. */
@@ -14,13 +18,43 @@ interface KnownFault {
 }
 
 export const knownFaults = {
-  namesakeCountsAsOwn: {
-    entry: "An update treats a bucket without an ownership record as its own.",
+  rotationOpensNamesake: {
+    entry: "A rotation gives a new key for a bucket that may be someone else's.",
     sequence: `minio minio
-      staging add slot=a bucket=photos access=rw; staging up; staging admin-delete slot=a
-      staging admin-create bucket=photos; staging rotate slot=a; staging up`,
-    /** @param creator The stack that has created the bucket, if any. */
-    explains: (creator: StackName | undefined) => creator === undefined,
+      staging add slot=a access=rw; staging up; staging admin-recreate slot=a; staging rotate slot=a; staging up`,
+    explains({ stack, command, before, after, result }: Run, key: Key, address: Address) {
+      const hadRights = [...before.rights].some(
+        ([old, rights]) =>
+          old.stack === key.stack &&
+          // `--replace` of an access starts a new lineage.
+          (old.lineage === key.lineage || command.role !== undefined) &&
+          covers(rights[address], after.rights.get(key)?.[address] ?? []),
+      );
+      const warning = new RegExp(
+        `warning: .*\\[RecordMissing\\] Bucket ${partsOf(address)[1]} .*The stack's keys can open it`,
+      );
+      return stack.namesakes.has(address) && hadRights && warning.test(result.output);
+    },
+  },
+
+  harmlessSettingReachesNamesake: {
+    entry: "A setting that puts no object at risk is written to a bucket that may be someone else's.",
+    sequence: `minio minio
+      staging add slot=a; staging up; staging admin-recreate slot=a configured
+      staging set slot=a setting=tags; staging up`,
+    explains({ stack, before, after }: Run, address: Address) {
+      const [was, is] = [before.buckets.get(address), after.buckets.get(address)];
+      return stack.namesakes.has(address) && was !== undefined && is !== undefined && isHarmless(was, is);
+    },
+  },
+
+  confirmationOutlastsBucket: {
+    entry: "A confirmation also covers a later bucket of the same name.",
+    sequence: `minio minio
+      staging add slot=a; staging up; staging admin-overwrite-tags slot=a; staging up-confirming slot=a
+      staging admin-recreate slot=a; staging set slot=a setting=expire-all; staging up`,
+    explains: ({ stack }: Run, address: Address) =>
+      stack.namesakes.has(address) && stack.confirmedNames.has(address),
   },
 
   oldKeyOpensNewBucket: {
@@ -101,6 +135,22 @@ export const knownFaults = {
       ),
   },
 } satisfies Record<string, KnownFault>;
+
+/** True if the change adds no rule, lock, notification, policy or ownership record, and ends no object, versioning or Deny. */
+function isHarmless(before: BucketView, after: BucketView): boolean {
+  const { lifecycle = "", notification = "", policy, tagging = "", versioning = "" } = after.documents;
+  const earlier = before.documents;
+  const isKept = (items: readonly string[], document = "") => items.every((item) => document.includes(item));
+  return (
+    isDeepStrictEqual(before.objects, after.objects) &&
+    isKept(elements(lifecycle, "Rule"), earlier.lifecycle) &&
+    isKept(elements(notification, "QueueConfiguration"), earlier.notification) &&
+    (versioning.includes("Enabled") || earlier.versioning?.includes("Enabled") !== true) &&
+    after.documents["object-lock"] === earlier["object-lock"] &&
+    (policy === earlier.policy || (policy === undefined && earlier.policy?.includes('"Deny"') === false)) &&
+    !tagging.includes("<Key>cosi-driver<")
+  );
+}
 
 function isDisposable({ policy, protectData }: BucketSpec): boolean {
   return policy === "Delete" && !protectData;

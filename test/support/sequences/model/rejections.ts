@@ -15,6 +15,7 @@ import {
   type BucketSpec,
   type Program,
 } from "./program";
+import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
 import { addressOf, declarationsFor, partsOf, programsOf, type Address, type Run } from "./world";
@@ -239,6 +240,38 @@ const reasons: Readonly<Record<string, Reason>> = {
         .some((setting) => !isSupported(setting, run.backends[run.stack.program.store])),
   },
 
+  "an access would gain rights on a bucket without its record": {
+    error: /\[RecordMissing\] .*(No access to it was granted|would gain rights on that bucket)/,
+    applies: (run) => unconfirmed(run).some((address) => mayGainRights(run, address)),
+  },
+
+  "a bucket without its record would get a risky setting": {
+    error: /\[RecordMissing\] .*The setting \w+ was not applied/,
+    applies: (run) =>
+      unconfirmed(run)
+        .flatMap((address) => declarationsFor(address, programsOf(run), run.stack.state))
+        .some(({ settings }) => settings.some((name) => !["tags", "empty"].includes(name))),
+  },
+
+  "a bucket without its record would be deleted, or would get emptyOnDelete": {
+    error: /was not created by driver|"emptyOnDelete": this driver did not create the bucket/,
+    applies: (run) =>
+      [...earlier(run), ...wanted(run)].some(
+        ({ bucket, address }) =>
+          (bucket.policy === "Delete" || bucket.settings.includes("empty")) &&
+          address &&
+          hasLostRecord(run, address),
+      ),
+  },
+
+  "a replacement requests the name of a bucket without its record": {
+    error: /\[BucketAlreadyExists\] .*was not created by this driver/,
+    applies: (run) =>
+      wanted(run).some(
+        ({ address }) => address && hasLostRecord(run, address) && !isAlwaysKept(run, address),
+      ),
+  },
+
   "a store without tags cannot prove who created a bucket": {
     error: /no ownership record shows/,
     applies: (run) => run.backends[run.stack.program.store] === "plain",
@@ -366,6 +399,15 @@ export function isForeseen(run: Run): boolean {
 
 function explains(table: Readonly<Record<string, Reason>>, run: Run): boolean {
   return Object.values(table).some(({ error, applies }) => error.test(run.result.output) && applies(run));
+}
+
+/** The buckets that the error asks the user to confirm, and that need a confirmation. */
+function unconfirmed(run: Run): Address[] {
+  const [, name] = /error: .*PULUMI_COSI_ACCEPT_BUCKET=([\w-]+)/s.exec(run.result.output) ?? [];
+  return [...run.before.buckets.keys()].filter(
+    (address) =>
+      partsOf(address)[1] === name && hasLostRecord(run, address) && !run.stack.accepted.has(address),
+  );
 }
 
 /** True if the bucket's record names none of the stack's Drivers (`seed`) or CRD resources (`stackId`). */

@@ -93,8 +93,12 @@ export interface StackModel {
   readonly forgottenSecrets: Set<string>;
   /** Buckets whose settings somebody else has changed since the last refresh. */
   readonly drifted: Set<Address>;
-  /** The administrator's replacements for the stack's buckets: restored in place, or in a store that the user accepted. */
+  /** The buckets without a record that the user has confirmed, and the copies in a store that the user has accepted. */
   readonly accepted: Set<Address>;
+  /** Where the state may have such a confirmation, even if the bucket was deleted since or the update has failed. */
+  readonly confirmedNames: Set<Address>;
+  /** The buckets that the administrator has created for someone else, under the name of a bucket that the stack had. */
+  readonly namesakes: Set<Address>;
   /** Buckets whose last applied declaration had the policy `Retain`, whatever the state says. */
   readonly retained: Set<Address>;
   /** Buckets that the user has asked to delete, and that a run has given up for good without deleting them. */
@@ -128,6 +132,8 @@ export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
   readonly confirmsLoss?: boolean | undefined;
   /** Follows the advice of a `WrongStore` error. */
   readonly acceptStore?: boolean | undefined;
+  /** The run has `PULUMI_COSI_ACCEPT_BUCKET` with this bucket. */
+  readonly confirms?: Address | undefined;
   /** The user has just emptied or deleted these buckets, as an error advised. That is a loss unless the program deletes them. */
   readonly emptied?: readonly Address[] | undefined;
   /** The run has `PULUMI_COSI_POD_WAIT_SECONDS=0`. */
@@ -270,12 +276,4 @@ export function wasLost(address: Address, { before, after }: Pick<Run, "before" 
 export function changedOwner(address: Address, change: Pick<Run, "before" | "after">): boolean {
   const [before, after] = [change.before.buckets.get(address), change.after.buckets.get(address)];
   return before !== undefined && !wasLost(address, change) && recordedOwner(before) !== recordedOwner(after);
-}
-
-/** True if the stack created the bucket, or its program adopts it by name. */
-export function mayUse(run: Run, address: Address): boolean {
-  const { stack, creators, before } = run;
-  if (!before.buckets.has(address) || creators.get(address) === stack.name) return true;
-  const declarations = declarationsFor(address, programsOf(run), stack.state);
-  return stack.accepted.has(address) || declarations.some(({ adopts }) => adopts);
 }

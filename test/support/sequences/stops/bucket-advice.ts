@@ -87,7 +87,52 @@ async function giveUpData(
   return emptied.length > 0;
 }
 
+/** The bucket of this name that the program uses. The user checks its objects, and so knows whether it is the stack's. */
+function inspectBucket({ session: { checker, model } }: Follower, name: string) {
+  const address = [...checker.observation.buckets.keys()].find(
+    (each) => partsOf(each)[1] === name && declarationsFor(each, [model.program], model.state).length > 0,
+  );
+  return (
+    address && { address, isOwn: checker.creators.get(address) === model.name || model.accepted.has(address) }
+  );
+}
+
 export const bucketAdvice: readonly Advice[] = [
+  {
+    says: /If it is yours, confirm that by running pulumi up once with PULUMI_COSI_ACCEPT_BUCKET=([\w-]+)/,
+    follow(user, name) {
+      const bucket = inspectBucket(user, name);
+      if (bucket?.isOwn === true) user.options = { confirms: bucket.address };
+      return bucket?.isOwn === true;
+    },
+  },
+  {
+    says: /(?<=ACCEPT_BUCKET=([\w-]+)\. )If it is not yours, remove the bucket and its accesses from the program and run pulumi up(?=.* add it again under another name)/,
+    async follow(user, name) {
+      const { session } = user;
+      const bucket = inspectBucket(user, name);
+      if (bucket === undefined || bucket.isOwn) return false;
+      const without = structuredClone(session.program);
+      const removed = declarationsFor(bucket.address, [without], session.model.state);
+      for (const each of removed) removeBucket(without, each);
+      await user.update(without);
+      user.changePlan((program) => {
+        for (const each of removed.filter(({ adopts }) => !adopts)) {
+          const accesses = Object.entries(each.accesses).map(([role, access]) => [
+            role,
+            { ...access, alsoReads: undefined },
+          ]);
+          program.buckets.push({
+            ...each,
+            bucket: newName(program),
+            replaceWith: undefined,
+            accesses: Object.fromEntries(accesses) as BucketSpec["accesses"],
+          });
+        }
+      });
+      return true;
+    },
+  },
   {
     says: /To leave it as it is, remove that option/,
     // The other advice starts with an update of the earlier program, which an unfinished replacement can prevent.
