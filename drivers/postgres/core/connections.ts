@@ -92,10 +92,9 @@ export class Connections {
     client.on("error", () => undefined);
     try {
       await client.connect().catch(explainTls);
+      const session = await Session.of(client, database, this.log);
       StoreWrites.record();
-      return await task(new Session(client, database, this.log)).finally(() =>
-        waitBriefly(disconnect(client)),
-      );
+      return await task(session).finally(() => waitBriefly(disconnect(client)));
     } finally {
       socket.destroy();
     }
@@ -136,7 +135,8 @@ function explainTls(error: unknown): never {
     );
   if (error instanceof Error && code === "ERR_TLS_CERT_ALTNAME_INVALID")
     throw fault(
-      `the server's certificate is for another host (${error.message}); use one of its names in PGHOST`,
+      `the server's certificate is for another host (${error.message}); use one of its names in PGHOST. ` +
+        "If it names no host, as on Cloud SQL, set PGSSLMODE=verify-ca and give the instance's own CA in PGSSLROOTCERT",
     );
   // The server sends an alert in the handshake, or an error after it.
   const isCertificateRejected =

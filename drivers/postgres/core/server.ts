@@ -82,7 +82,6 @@ function advisoryKey(key: string): string {
  * @param second - an idle session.
  */
 async function terminateBlockers(connections: Connections, second: Session, waiting: Session): Promise<void> {
-  if (waiting.pid === undefined) return;
   await second.query(
     `SELECT a.pid, pg_terminate_backend(a.pid) FROM unnest(pg_blocking_pids($1)) AS b (pid)
       JOIN pg_stat_activity a ON a.pid = b.pid JOIN pg_roles r ON r.oid = a.usesysid

@@ -5,16 +5,18 @@ export type Row = Readonly<Record<string, unknown>>;
 
 /** A connection to one database. */
 export class Session {
-  constructor(
+  /** @param pid - the process ID of the connection's backend. */
+  private constructor(
     private readonly client: ClientBase,
     private readonly database: string,
     private readonly log: Log,
+    readonly pid: number,
   ) {}
 
-  /** The backend's process ID. */
-  get pid(): number | undefined {
-    const pid: unknown = "processID" in this.client ? this.client.processID : undefined;
-    return typeof pid === "number" ? pid : undefined;
+  /** Asks the server for the process ID, because a proxy such as Neon's replaces the one in the handshake. */
+  static async of(client: ClientBase, database: string, log: Log): Promise<Session> {
+    const { rows } = await client.query<Row>("SELECT pg_backend_pid() AS pid");
+    return new Session(client, database, log, Number(rows[0]?.["pid"]));
   }
 
   async query(text: string, values: readonly unknown[] = []): Promise<readonly Row[]> {

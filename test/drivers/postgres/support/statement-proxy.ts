@@ -27,6 +27,7 @@ const QUERY = "Q";
 const PARSE = "P";
 const READY_FOR_QUERY = "Z";
 const TERMINATE = "X";
+const BACKEND_KEY_DATA = "K";
 
 /** Starts a proxy in front of a server. */
 export async function startStatementProxy(serverPort: number): Promise<StatementProxy> {
@@ -82,6 +83,8 @@ export async function startStatementProxy(serverPort: number): Promise<Statement
     });
     upstream.on("data", (data: Buffer) => {
       for (const frame of toClient.of(data)) {
+        // As Neon's proxy does, this gives the client a process ID that is not the backend's.
+        if (frame.type === BACKEND_KEY_DATA) frame.bytes.writeUInt32BE(1, 5);
         if (!loseWhenReady) client.write(frame.bytes);
         else if (frame.type === READY_FOR_QUERY) lose();
       }

@@ -321,7 +321,7 @@ describe("the administrator of the PostgreSQL driver", function () {
           PGSSLROOTCERT: caFile,
         });
         const { details } = await rejectionOf(strict.client.create("photos"), status.UNAVAILABLE);
-        assert.match(details, /127\.0\.0\.1.*PGHOST/);
+        assert.match(details, /127\.0\.0\.1.*PGHOST.*PGSSLMODE=verify-ca/);
         const lax = await fixture.startDriver({
           ...env,
           PGPORT: `${other.port}`,
