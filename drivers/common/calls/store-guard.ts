@@ -31,6 +31,11 @@ export interface StoreProbe {
   /** Says where the running call's bucket is, if the store still has it under another name. */
   explainAbsence?(bucketId: string): Promise<string | undefined>;
   hasAccount(bucketId: string, accountId: string): Promise<boolean>;
+  /**
+   * Explains how to restore the records, if the store has a copy of the driver's objects that has lost them. Accepting
+   * such a store would leave objects that the driver can no longer manage.
+   */
+  explainMissingRecords?(bucketId: string, accountId?: string): Promise<string | undefined>;
 }
 
 /** The caller for which a bucket or account was created, if the store has a record of that. */
@@ -130,13 +135,18 @@ export class StoreGuard {
         return passed();
       }
     }
-    if (isAccepted) return { instance, formerStore: recorded.address };
+    // On the server that has issued an account, a missing record was overwritten, and no other server has it.
+    const copiedAccount = hasIds && sameTenant ? undefined : accountId;
+    const missingRecords =
+      bucketId === undefined ? undefined : await this.store.explainMissingRecords?.(bucketId, copiedAccount);
+    if (isAccepted && missingRecords === undefined) return { instance, formerStore: recorded.address };
     const difference = sameAddress
       ? "another account or server at that address"
       : `the store at ${current.address}`;
     throw new WrongStoreError(
       `the resource belongs to the store at ${recorded.address}, but the driver is configured for ${difference}, which ` +
-        (isUnrelated ? "has another ID" : "has no record of it"),
+        (isUnrelated ? "has another ID" : "has no record of it") +
+        (missingRecords === undefined ? "" : `; ${missingRecords}`),
       override,
     );
   }

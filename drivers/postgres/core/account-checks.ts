@@ -19,6 +19,7 @@ import { findRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import { Connections } from "./connections";
 import { findExtras } from "./extras";
+import { rejectMissingRecords } from "./missing-records";
 import { hasRecord, parseAccountRecord } from "./record";
 import { deploymentRoles, groupOf, rolesOfMode } from "./role-names";
 import { newPassword } from "./scram";
@@ -168,7 +169,10 @@ export class LoginChecks implements AccountChecks {
     const role = await findRole(session, this.driver, accountId);
     if (role === undefined) return undefined;
     const { name, record } = role;
-    if (!role.hasRecord) throw unrecordedRole(role);
+    if (!role.hasRecord) {
+      await rejectMissingRecords(session, this.driver, bucketId);
+      throw unrecordedRole(role);
+    }
     if (record?.driver !== this.driver || record.account !== accountId || record.deployment !== bucketId)
       throw new DriverError(
         "failed-precondition",

@@ -14,6 +14,7 @@ import type { Deployments } from "./deployments";
 import { findRoleKey } from "./former-roles";
 import { dropIdleHeirs, ensureHeir } from "./heirs";
 import { disableLogin, enableLogin, terminateSessions } from "./login";
+import { copyRecordsAdvice, lacksRecords } from "./missing-records";
 import { checkRoleName, requireNameInDatabase } from "./names";
 import { withPreparedHint } from "./prepared";
 import { grantMembership } from "./privileges";
@@ -134,7 +135,7 @@ export class Accounts {
       if (role === undefined) return;
       const record = role.hasRecord
         ? this.#requireRecord(role, deployment, accountId)
-        : this.#assumedRecord(role, deployment, await prove?.());
+        : await this.#assumedRecord(session, role, deployment, await prove?.());
       await requireOtherRole(session, role.name);
       const { keepsOwned } = accountSettings(record.parameters);
       await this.deployments.dropBroken(session, deployment);
@@ -178,8 +179,16 @@ export class Accounts {
   }
 
   /** Disabling the login writes this record, so the retry of an interrupted revoke needs no proof. */
-  #assumedRecord(role: FoundRole, deployment: string, parameters: Parameters | undefined): AccountRecord {
-    if (parameters === undefined) throw unrecordedRole(role);
+  async #assumedRecord(
+    session: Session,
+    role: FoundRole,
+    deployment: string,
+    parameters: Parameters | undefined,
+  ): Promise<AccountRecord> {
+    if (parameters === undefined) {
+      const isCopy = await lacksRecords(session, this.driver, deployment);
+      throw isCopy ? new UnrecordedAccountError(copyRecordsAdvice) : unrecordedRole(role);
+    }
     const [driver, account] = [this.driver, role.name];
     return { kind: "account", driver, deployment, account, parameters, owner: undefined, leaving: false };
   }

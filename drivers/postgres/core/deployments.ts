@@ -29,6 +29,7 @@ import { deploymentSettings, withParameters, type DeploymentSettings } from "./d
 import { installExtensions, requireExtensions, type Extension } from "./extensions";
 import { dropIdleHeirs, type RoleRef } from "./heirs";
 import { terminateSessionsIn } from "./login";
+import { rejectMissingRecords } from "./missing-records";
 import { checkDatabaseName, requireNameInEncoding } from "./names";
 import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
 import { databasePrivileges, schemaPrivileges } from "./privileges";
@@ -108,6 +109,7 @@ export class Deployments {
     await changing(this.server, this.driver, { verb: "delete", deployment: id }, async (session) => {
       const { role, database } = await this.find(session, id);
       if (database !== undefined && !(database.ours && this.#isManaged(id, role))) {
+        await rejectMissingRecords(session, this.driver, id);
         throw new DriverError("failed-precondition", `the database was ${notCreatedByDriver}`);
       }
       if (!this.#isManaged(id, role)) return;
@@ -175,6 +177,7 @@ export class Deployments {
     return this.server.connected(this.server.maintenanceDatabase, async (session) => {
       const { role, database } = await this.find(session, id);
       const foreign = database !== undefined && !database.ours;
+      if (role?.record === undefined) await rejectMissingRecords(session, this.driver, id);
       if (foreign || role?.record === undefined || !this.#isManaged(id, role)) throw notFound();
       if (!role.record.complete) return { state: "pending" };
       if (database === undefined)
@@ -189,6 +192,7 @@ export class Deployments {
     const { role, database } = await this.find(session, id);
     if (database === undefined) throw notFound();
     if (!database.ours || !this.#isManaged(id, role)) {
+      await rejectMissingRecords(session, this.driver, id);
       throw new DriverError(
         "failed-precondition",
         `the database was ${notCreatedByDriver}; ${copyDatabaseAdvice}`,
@@ -228,6 +232,7 @@ export class Deployments {
     const settings = deploymentSettings(record.parameters);
     let { role, database } = await this.find(session, name);
     if (role !== undefined && !this.#isManaged(name, role)) {
+      await rejectMissingRecords(session, this.driver, name);
       throw new DriverError(
         "already-exists",
         `the required role ${quote(this.rolesOf(name).owner)} exists and was ${notCreatedByDriver}`,

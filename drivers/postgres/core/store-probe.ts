@@ -2,6 +2,7 @@ import { DatabaseError } from "pg";
 import type { StoreProbe } from "../../common/calls/store-guard";
 import type { ServerConfig } from "../config";
 import { findDeployment, findRole } from "./catalog";
+import { lacksRecords, missingRecordsProblem } from "./missing-records";
 import { deploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { type Session, textIn } from "./session";
@@ -24,6 +25,10 @@ export function storeProbe(
     id: () => server.locked([], systemIdentifier),
     bucket: async (deployment) => (await deploymentOf(deployment)).role?.record,
     account: async (_deployment, account) => (await roleOf(account))?.record,
+    explainMissingRecords: async (deployment, account) =>
+      (await server.locked([], (session) => lacksRecords(session, driver, deployment, account)))
+        ? missingRecordsProblem
+        : undefined,
     hasBucket: async (deployment) => (await deploymentOf(deployment)).database !== undefined,
     hasAccount: async (_deployment, account) => (await roleOf(account)) !== undefined,
   };

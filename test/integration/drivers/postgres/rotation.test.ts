@@ -237,6 +237,24 @@ for (const withDumps of [false, true]) {
       await assertRemovable(app, next);
     });
 
+    if (withDumps) {
+      it("restores the dump of another database with --no-acl, for its own readers and migrations", async () => {
+        const run = (tool: string, args: string[], input?: Buffer) =>
+          execFileSync(join(tools, tool), [...args, "--dbname", database], {
+            env: environmentOf({ ...server, ...app }),
+            input,
+          });
+        const dump = run("pg_dump", ["--format=custom"]);
+        database = admin.name();
+        await driver.deployments.create(database, new Map());
+        app = await grant({ mode: "admin" });
+        const reader = await grant({ mode: "readonly" });
+        run("pg_restore", ["--no-owner", "--no-acl", "--single-transaction"], dump);
+        await admin.queryAs(app, "ALTER TABLE t ADD m int");
+        assert.equal(await rows(reader), 5);
+      });
+    }
+
     for (const release of withDumps ? ["this", "an earlier"] : []) {
       it(`restores a dump from before the rotation, of a database of ${release} release`, async () => {
         if (release !== "this") await addDefaultPrivileges();
