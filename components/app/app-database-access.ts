@@ -54,7 +54,7 @@ export class AppDatabaseAccess extends AppLogin {
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabaseAccess", args);
     const given = withoutNulls(args);
-    const { scope: ofDatabase, deployment, defaults } = given.database.source();
+    const { scope: ofDatabase, database, defaults } = given.database.source();
     const inherited = { cluster: ofDatabase.cluster, isRequired: false };
     const place = { namespace: given.namespace ?? ofDatabase.namespace, cluster: given, inherited };
     const scope = createScope(named, place, opts);
@@ -64,7 +64,7 @@ export class AppDatabaseAccess extends AppLogin {
       return driverModes[known ?? "rw"];
     });
     const declareLogin = databaseLogin(scope, { ...defaults, ...given });
-    const { outputs, roleName } = declareLogin(deployment, { mode, stableRole: "true" });
+    const { outputs, roleName } = declareLogin(database, { mode, stableRole: "true" });
     Object.assign(this, outputs, { roleName });
     this.registerOutputs({ roleName: this.roleName, secretName: this.secretName });
   }

@@ -7,6 +7,7 @@ import {
   type DatabaseSettings,
 } from "../../provider/contracts/extension/database-settings";
 import type { Driver } from "../../provider/resources/driver/driver";
+import { isSecretInput } from "../../provider/pulumi/secret-input";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
@@ -15,6 +16,7 @@ import { direct } from "../kubernetes/public-outputs";
 import type { SecretKeysArgs } from "../secrets/secret-content";
 import { AppLogin } from "./app-workload";
 import { databaseLogin } from "./database-login";
+import type { Database } from "./login-outputs";
 import { createScope, requireArguments, type AppScope } from "./scope";
 import { secretTarget } from "./secret-target";
 
@@ -172,9 +174,10 @@ export class AppDatabase extends AppLogin {
       },
       { parent: this, ...ignoreChangesFor(scope, sameNames(...inPlace)) },
     );
-    this.#source = { scope, deployment, defaults: select(given, ["caBundle"]) };
+    const database = { deployment, hasSecretName: isSecretInput([databaseName, existingDeploymentId]) };
+    this.#source = { scope, database, defaults: select(given, ["caBundle"]) };
     // The tables of an `admin` account belong to a shared role, so its successor can alter them.
-    const { outputs, publish } = declareLogin(deployment, { mode: "admin" });
+    const { outputs, publish } = declareLogin(database, { mode: "admin" });
     Object.assign(this, outputs);
     this.deploymentId = publish(deployment.deploymentId);
     this.registerOutputs({ deploymentId: this.deploymentId, secretName: this.secretName });
@@ -189,6 +192,6 @@ export class AppDatabase extends AppLogin {
 /** The parts of a database that its accesses use. */
 interface AccessSource {
   readonly scope: AppScope;
-  readonly deployment: Deployment;
+  readonly database: Database;
   readonly defaults: AppLoginArgs;
 }

@@ -1,6 +1,8 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { checksumAnnotation, objectNameProblem } from "../../provider/kubernetes/names";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import type { DeepInput } from "../../provider/pulumi/resource";
+import { valueWithoutDependencies, withValueOf } from "../../provider/pulumi/sdk-workarounds";
 import { AppSecret, type AppSecretArgs } from "../../provider/resources/kubernetes/app-secret-resource";
 import { digest } from "../../provider/util/values";
 import type { ComponentResource } from "../kubernetes/component-resource";
@@ -88,4 +90,14 @@ export function appSecret(
     };
     return { outputs, publish, secret };
   };
+}
+
+/** `output`, or the value of `expected` in a preview that does not know `output`. */
+export function knownOr(
+  output: pulumi.Output<string>,
+  expected?: pulumi.Output<string>,
+): pulumi.Output<string> {
+  if (expected === undefined) return output;
+  const isUnknown = valueWithoutDependencies(output).then((value) => value === undefined);
+  return withValueOf(output, expected, isUnknown) as pulumi.Output<string>;
 }

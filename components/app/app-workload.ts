@@ -11,7 +11,7 @@ export abstract class AppComponent extends ComponentResource {
   declare readonly podAnnotations: pulumi.Output<Record<string, string>>;
   /** Namespace of the Secret. */
   declare readonly namespace: pulumi.Output<string>;
-  /** Name of the Secret. Known once the Secret is written. */
+  /** Name of the Secret. A preview knows it before the Secret exists, so `Secret.get` on it fails in the first preview. */
   declare readonly secretName: pulumi.Output<string>;
   /** The value in `podAnnotations`. */
   declare readonly checksum: pulumi.Output<string>;
@@ -37,6 +37,14 @@ export interface CaVolumeMount {
 
 /** The outputs with which a workload uses an `AppDatabase` or an `AppDatabaseAccess`. */
 export abstract class AppLogin extends AppComponent {
+  /** The login's name, as in `PGUSER`. It changes with every rotation. Empty if the driver returns none. */
+  declare readonly username: pulumi.Output<string>;
+  /** The server's host, as in `PGHOST`. Secret if the Driver's input is. Empty if the driver returns none. */
+  declare readonly host: pulumi.Output<string>;
+  /** The server's port, as in `PGPORT`. Secret if the Driver's input is. Empty if the driver returns none. */
+  declare readonly port: pulumi.Output<string>;
+  /** The database's name, as in `PGDATABASE`. Secret if its input is. Empty if the driver returns none. */
+  declare readonly databaseName: pulumi.Output<string>;
   /** For the `volumes` of a Pod: the server's CA. Empty unless the Secret refers to its `ca.crt`. */
   declare readonly volumes: pulumi.Output<CaVolume[]>;
   /** For the `volumeMounts` of a container. Empty if `volumes` is. */

@@ -10,7 +10,6 @@ import {
 } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import { DeploymentAccess } from "../../provider/resources/deployment-access/deployment-access";
-import type { Deployment } from "../../provider/resources/deployment/deployment";
 import { select } from "../../provider/util/select";
 import { digest, withoutNulls } from "../../provider/util/values";
 import type { ComponentResource } from "../kubernetes/component-resource";
@@ -23,6 +22,7 @@ import { checksumOf } from "../secrets/secret-content";
 import type { AppLoginArgs } from "./app-database";
 import { appSecret } from "./app-secret";
 import type { AppLogin } from "./app-workload";
+import { loginOutputs, type Database } from "./login-outputs";
 import type { AppScope } from "./scope";
 import { clusterTarget, secretTarget } from "./secret-target";
 import { secretLocation } from "./storage";
@@ -38,19 +38,17 @@ interface DeclaredLogin {
 export function databaseLogin(
   scope: AppScope,
   args: AppLoginArgs,
-): (
-  deployment: Deployment,
-  parameters: { mode: pulumi.Input<string>; stableRole?: "true" },
-) => DeclaredLogin {
+): (database: Database, parameters: { mode: pulumi.Input<string>; stableRole?: "true" }) => DeclaredLogin {
   const given = select(args, ["caBundle", "secretMountPath", "secretKeys", "secretTemplates"]);
   const declareSecret = appSecret(scope, args, given);
   const options = validateInput(scope, given as DeepInput<SecretOptions>, (known: SecretOptions) => {
     validateSecretOptions(known, reservedKeys, { driverDefined: true, mayHaveCa: true });
     return withoutNulls(known);
   });
-  return (deployment, parameters) => {
+  return (database, parameters) => {
+    const { deployment } = database;
     const driver = deployment.driverResource();
-    const { credentials } = new DeploymentAccess(
+    const access = new DeploymentAccess(
       scope.logicalName,
       {
         deployment,
@@ -67,7 +65,7 @@ export function databaseLogin(
     );
     const keys = validateInput<[SecretOptions, CredentialEntries], DatabaseKeys>(
       scope,
-      [options, credentials],
+      [options, access.credentials],
       (known) => databaseKeys(...known),
     );
     const tls = pulumi.unsecret(options.apply(tlsOptions));
@@ -92,6 +90,7 @@ export function databaseLogin(
     return {
       outputs: {
         ...outputs,
+        ...loginOutputs({ database, access, secret, keys }, publish),
         volumes: publish(mounted.volumes),
         volumeMounts: publish(mounted.volumeMounts),
       },

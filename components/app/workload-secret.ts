@@ -1,6 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
-import { unknownIfNull, valueWithoutDependencies, withValueOf } from "../../provider/pulumi/sdk-workarounds";
+import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { parseStoreUrl, secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/secret-layouts";
 import { unknownNameAdvice } from "../../provider/resources/bucket-access/store-bucket-name";
@@ -17,7 +17,7 @@ import {
   withDriverKeys,
 } from "../secrets/secret-content";
 import { tokenOutputs } from "../secrets/token-volume";
-import { appSecret } from "./app-secret";
+import { appSecret, knownOr } from "./app-secret";
 import type { WorkloadOutputs } from "./app-workload";
 import type { AppAccessArgs, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
@@ -137,13 +137,6 @@ export function workloadSecret(
   };
 }
 
-/** `output`, or the value of `expected` in a preview that does not know `output`. */
-function knownOr(output: pulumi.Output<string>, expected?: pulumi.Output<string>): pulumi.Output<string> {
-  if (expected === undefined) return output;
-  const isUnknown = valueWithoutDependencies(output).then((value) => value === undefined);
-  return withValueOf(output, expected, isUnknown) as pulumi.Output<string>;
-}
-
 /**
  * The endpoint and the region to show in a preview that rotates or updates the key, and so does not know them. The
  * Secret's `check` supplies the stored address if it is expected to stay. Outside a preview, this returns `undefined`.
@@ -153,7 +146,7 @@ function expectedAddress(scope: AppScope, args: AppAccessArgs, { __address: addr
   return addressOf(
     scope,
     args,
-    unknownIfNull(address.apply((old) => (typeof old === "object" ? old : null))),
+    unknownIfNull(address.apply((old) => (typeof old === "object" && "endpoint" in old ? old : null))),
   );
 }
 

@@ -13,6 +13,7 @@ import { entriesOf, secret } from "../../provider/plugin/secrets";
 import { UnregisteredResource } from "../../provider/pulumi/sdk-workarounds";
 import { Bucket } from "../../provider/resources/bucket/bucket";
 import { Driver } from "../../provider/resources/driver/driver";
+import { hasSecretServerAddress } from "../../provider/resources/driver/plain-addresses";
 import { digest, isUnknown, plain } from "../../provider/util/values";
 import { ProblemError } from "../kubernetes/validation";
 import { toInput, unmarked, withoutOutputs, type Marked } from "./wire-values";
@@ -36,6 +37,10 @@ class ReferencedDriver extends UnregisteredResource implements Omit<Driver, keyo
   contractTraits(): ContractTraits | undefined {
     const known = contractNames.find((name) => name === this.#settings["contract"]);
     return known === undefined ? undefined : contractTraits[known];
+  }
+
+  hasSecretAddress(part: "host" | "port"): Promise<true | undefined> {
+    return hasSecretServerAddress(this.#settings, part);
   }
 
   reference(): pulumi.Inputs {

@@ -5,9 +5,9 @@ import type { DriverReference } from "../driver/reference";
 import { defaultTimeouts } from "../driver/settings";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { requireRestartRights } from "../keys/restart";
-import type { AccessRecord, KeyAddress } from "../run/access-records";
+import type { AccessRecord, KeyAddress, LoginAddress } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { containsUnknown, holdsSecret, sameValue } from "../util/values";
+import { containsUnknown, holdsSecret, readStringMap, sameValue, secretValues } from "../util/values";
 import { sameReference } from "./driver/driver-reference";
 
 type KeyInputs = object & { readonly driver?: DriverReference };
@@ -45,7 +45,7 @@ export function announceToSecret(
   record.expect({
     plan: {
       change: isReplaced ? "replaced" : hasOtherBuckets(olds, news) ? "otherBuckets" : inPlace,
-      address: addressInputs.every(isSame) ? publicAddress(olds, news) : undefined,
+      address: addressInputs.every(isSame) ? (loginAddress(olds) ?? publicAddress(olds, news)) : undefined,
     },
   });
 }
@@ -77,4 +77,15 @@ function publicAddress(olds: KeyInputs, news: KeyInputs): KeyAddress | undefined
   };
   const isSecret = ["secretEndpoint", "secretRegion"].some((flag) => fieldAt(news, flag) === true);
   return address.endpoint === null || isSecret || holdsSecret(addressOutput(address)) ? undefined : address;
+}
+
+/**
+ * Only for a driver that names each login after its account, as the bundled one does, so that the user's name can be
+ * predicted too. The values are stored as secrets, because only the program knows whether their inputs are secret.
+ */
+function loginAddress(olds: KeyInputs): LoginAddress | undefined {
+  const login = readStringMap(fieldAt(olds, "granted", "entries", "postgres"));
+  const { PGUSER, PGHOST = "", PGPORT = "", PGDATABASE = "" } = login;
+  if (PGUSER === undefined || PGUSER !== fieldAt(olds, "name")) return undefined;
+  return secretValues({ PGHOST, PGPORT, PGDATABASE }) as LoginAddress;
 }

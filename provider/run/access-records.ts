@@ -107,12 +107,15 @@ export interface KeyAddress {
   readonly region: string | null;
 }
 
+/** Where a login of the bundled PostgreSQL driver connects to, by the names of its variables. */
+export type LoginAddress = Readonly<Record<"PGHOST" | "PGPORT" | "PGDATABASE", string>>;
+
 /** What an update does to a key that stays with its bucket or database. */
 export interface KeyPlan {
   /** `kept`: the access is updated in place, with the same key and buckets. Absent if it is unchanged, or in doubt. */
   readonly change: "replaced" | "otherBuckets" | "kept" | undefined;
-  /** The address of the stored key, unless it changes or is secret. */
-  readonly address: KeyAddress | undefined;
+  /** The address of the stored key, unless it changes. A store's address is also absent if it is secret. */
+  readonly address: KeyAddress | LoginAddress | undefined;
 }
 
 /** The buckets of a key, and its rights on them. */

@@ -398,6 +398,43 @@ describe("pulumi-cosi/testing", () => {
     assert.match(String(reports["roleName"]), /^role-reports-/);
   });
 
+  it("gives both logins the parts of their Secret as outputs, which are secret only if their input is", async () => {
+    const parts = { username: "PGUSER", host: "PGHOST", port: "PGPORT", databaseName: "PGDATABASE" } as const;
+    const [host, password] = ["db.example.com", pulumi.secret("password")];
+    const server = { host, user: "admin", password };
+    const started = { command: ["deployment-driver-postgres"], contract: "deployment.v1alpha1" } as const;
+    const cases: [driver: object, database: object, secrets: string[]][] = [
+      [{ postgres: server }, { databaseName: "shop" }, []],
+      [{ postgres: { ...server, host: pulumi.secret(host) } }, {}, ["host"]],
+      [{ postgres: { ...server, clientPort: pulumi.secret(6432) } }, {}, ["port"]],
+      [{ postgres: pulumi.secret(server) }, {}, ["host", "port"]],
+      [{ ...started, environment: { PGHOST: host, PGPASSWORD: password } }, {}, []],
+      [{ ...started, environment: { POSTGRES_DRIVER_CLIENT_HOST: pulumi.secret(host) } }, {}, ["host"]],
+      [{ postgres: server }, { databaseName: pulumi.secret("shop") }, ["databaseName"]],
+      [{ postgres: server }, { existingDeploymentId: pulumi.secret("shop") }, ["databaseName"]],
+    ];
+    for (const [driverArgs, args, expected] of cases) {
+      const logins: (cosi.AppDatabase | cosi.AppDatabaseAccess)[] = [];
+      const program = () => {
+        const driver = new cosi.Driver("postgres", driverArgs);
+        const database = new cosi.AppDatabase("orders", { namespace, driver, ...args });
+        return [database, new cosi.AppDatabaseAccess("reports", { database })];
+      };
+      const secrets = await secretsOf(program);
+      await setMocks();
+      const outputs = await outputsOf(() => (logins.push(...program()), logins));
+      for (const [index, name] of ["orders", "reports"].entries()) {
+        const found: string[] = [];
+        for (const [output, variable] of Object.entries(parts)) {
+          assert.equal(outputs[index]?.[output], secrets[name]?.[variable] ?? assert.fail(variable));
+          if (await pulumi.isSecret(logins[index]?.[output as keyof typeof parts] ?? assert.fail()))
+            found.push(output);
+        }
+        assert.deepEqual(found, expected);
+      }
+    }
+  });
+
   it("still rejects invalid arguments", async () => {
     await setMocks();
     const program = () => [

@@ -11,7 +11,7 @@ import { requireArguments } from "../../pulumi/inputs/arguments";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
 import { DriverClusters, withoutKubernetesProvider } from "./store-provider";
-import { hasPlainAddresses } from "./plain-addresses";
+import { hasPlainAddresses, hasSecretServerAddress } from "./plain-addresses";
 import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
@@ -181,6 +181,8 @@ export class Driver extends DynamicResource {
    */
   declare readonly clusterUid?: pulumi.Output<string | null>;
   readonly #settings: pulumi.Inputs;
+  /** Unlike `#settings`, it shows which variables the program has marked as secret. */
+  readonly #given: DriverArgs;
   /** The seed, once the provider knows the declared settings. */
   readonly #announcedSeed: pulumi.Output<string>;
 
@@ -226,6 +228,7 @@ export class Driver extends DynamicResource {
     super("cosi", "Driver", "driver-resource/provider", name, props, options);
     // The input can resolve to undefined. The output is then absent, which every preview would treat as unknown.
     const clusterUid = mapInput(cluster, (known) => (isRecord(known) ? this.clusterUid : undefined));
+    this.#given = given;
     this.#settings = cluster === undefined ? settings : { ...settings, clusterUid };
     // A failed input or registration reports its error where it is consumed.
     const announced = announceSettings(name, this, settings, opts ?? {}).catch(() => undefined);
@@ -241,6 +244,15 @@ export class Driver extends DynamicResource {
     const contract: unknown = this.#settings["contract"];
     const known = contractNames.find((name) => name === contract);
     return known === undefined ? undefined : contractTraits[known];
+  }
+
+  /**
+   * Whether the host or the port of a PostgreSQL server comes from a secret input.
+   *
+   * @internal
+   */
+  hasSecretAddress(part: "host" | "port"): Promise<true | undefined> {
+    return hasSecretServerAddress(this.#given, part);
   }
 
   /**

@@ -1,6 +1,7 @@
 // Providers receive plain values, so only the program knows whether a Driver's addresses are secret.
 import * as pulumi from "@pulumi/pulumi";
 import { isAddressKey } from "../../contracts/credentials/masking";
+import { postgresVariables } from "../../driver/postgres-settings";
 import { isSecretInput } from "../../pulumi/secret-input";
 import type { Logger } from "../../util/logger";
 import { isRecord, readRecord } from "../../util/values";
@@ -25,11 +26,28 @@ export async function hasPlainAddresses(environment: unknown): Promise<true | un
 export async function hasPlainEndpoint({ s3, postgres }: pulumi.Inputs): Promise<true | undefined> {
   const store: unknown = s3 ?? postgres;
   if (store === undefined) return undefined;
-  const part = (input: unknown, key: string): unknown =>
-    isRecord(input) && Object.getPrototypeOf(input) === Object.prototype ? input[key] : input;
   const service = ["namespace", "name", "clusterDomain"].map((key) => part(part(store, "service"), key));
   const address = ["endpoint", "host", "port"].map((key) => part(store, key));
   return (await isSecretInput([...address, ...service])) ? undefined : true;
+}
+
+/** In the program: true if the host or the port that a PostgreSQL server's clients get can come from a secret input. */
+export function hasSecretServerAddress(
+  { postgres, environment, command }: Partial<Record<"postgres" | "environment" | "command", unknown>>,
+  setting: "host" | "port",
+): Promise<true | undefined> {
+  const names = [setting, setting === "host" ? "clientHost" : "clientPort"] as const;
+  const serviceKeys = setting === "host" ? ["namespace", "name", "clusterDomain"] : ["port"];
+  return isSecretInput([
+    ...names.flatMap((name) => [part(postgres, name), part(environment, postgresVariables[name])]),
+    ...serviceKeys.map((key) => part(part(postgres, "service"), key)),
+    command,
+  ]);
+}
+
+/** A field of a plain object. An output or a promise is returned whole, because it is secret as a whole or not at all. */
+function part(input: unknown, key: string): unknown {
+  return isRecord(input) && Object.getPrototypeOf(input) === Object.prototype ? input[key] : input;
 }
 
 /** In the provider: keeps the addresses readable in the messages of this run. */

@@ -1,5 +1,5 @@
 /*
- * Keeps a component's `podAnnotations`, `endpoint` and `region` known in a preview that replaces or updates its access,
+ * Keeps a component's `podAnnotations` and address outputs known in a preview that replaces or updates its access,
  * although the key is unknown there. A Helm chart with an unknown value renders nothing, so the preview would show its
  * workloads as deleted.
  *
@@ -7,7 +7,7 @@
  * update with a saved plan (`--plan`) fails if an input differs from the preview's. So each value must either be
  * unknown in the preview, or be the same in the update.
  */
-import type { KeyAddress, KeyPlan } from "../../run/access-records";
+import type { KeyPlan } from "../../run/access-records";
 import { select } from "../../util/select";
 import { canonical, isUnknown, sameValue, sha256 } from "../../util/values";
 
@@ -28,10 +28,10 @@ export interface ChecksumInputs {
    */
   __argumentsChecksum?: string | undefined;
   /**
-   * The endpoint and the region that the key is expected to have after the update. Without an expectation it is a
-   * string: unknown while the data is unknown, and otherwise empty.
+   * The address that the key or the login is expected to have after the update. Without an expectation it is a string:
+   * unknown while the data is unknown, and otherwise empty.
    */
-  __address?: KeyAddress | string;
+  __address?: NonNullable<KeyPlan["address"]> | string;
 }
 
 type Secret = ChecksumInputs & { readonly data: Record<string, string> };

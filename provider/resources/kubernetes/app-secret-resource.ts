@@ -16,7 +16,7 @@ export class AppSecret extends DynamicResource {
   declare readonly __caFolder?: pulumi.Output<string>;
   /** The name of the PostgreSQL role. Only the Secret of an AppDatabaseAccess has this output. */
   declare readonly __roleName?: pulumi.Output<string>;
-  /** The endpoint and the region that the key is expected to have. This output exists only in a preview. */
+  /** The address that the key or the login is expected to have. This output exists only in a preview. */
   declare readonly __address?: pulumi.Output<AppSecretInputs["__address"]>;
 
   constructor(name: string, args: AppSecretArgs, opts: pulumi.CustomResourceOptions) {

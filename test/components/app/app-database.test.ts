@@ -1,16 +1,19 @@
 import assert from "node:assert/strict";
 import * as cosi from "../../../index";
+import { resolveInput } from "../../../provider/pulumi/derive";
 import { plain } from "../../../provider/util/values";
 import { assertCode, errorWith } from "../../support/errors";
 import { only, run } from "../objectstorage/mocks";
 
 const postgres = { DATABASE_URL: "postgresql://app:s3cr3t@db/orders", PGUSER: "app", PGPASSWORD: "s3cr3t" };
 
+let database: cosi.AppDatabase;
+
 function declare(args: object, credentials: object = { postgres }, access?: object) {
   return run(
     () => {
       const driver = new cosi.Driver("postgres", { contract: "deployment.v1alpha1" });
-      const database = new cosi.AppDatabase("orders", { namespace: "shop", driver, ...args });
+      database = new cosi.AppDatabase("orders", { namespace: "shop", driver, ...args });
       if (access !== undefined) new cosi.AppDatabaseAccess("reports", { database, ...access });
     },
     {
@@ -35,6 +38,15 @@ describe("AppDatabase", () => {
     );
     assert.deepEqual([inputs["name"], inputs["labels"]], ["db", { team: "shop" }]);
     assert.deepEqual(plain(inputs["data"]), { ...postgres, DB_PASSWORD: "s3cr3t", "db.yaml": 'user: "app"' });
+  });
+
+  it("has empty outputs for the parts of a login that the driver omits", async () => {
+    await declare({});
+    const { username, host, port, databaseName } = database;
+    assert.deepEqual(await resolveInput([username, host, port, databaseName]), {
+      value: ["app", "", "", ""],
+      isSecret: false,
+    });
   });
 
   it("rejects a driver that returns no DATABASE_URL", async () => {
