@@ -1,13 +1,17 @@
 import { Fixtures, type StackName } from "./fixtures";
 
-/** Which of a stack's tests run with the CLI: none, the preview, the preview and the destroy, or all of them. */
-export type Extent = "none" | "preview" | "destroy" | "whole";
+/**
+ * Which of a stack's steps run with the CLI: none, only the preview, only the destroy, all but the previews, or all.
+ * previews.test.ts previews every stack in process.
+ */
+export type Extent = "none" | "preview" | "destroy" | "changes" | "whole";
 
-/** How far `test:integration` runs a stack. `test:full` runs every stack whole. */
+/** How far `test:integration` runs a stack. `test:full` runs the stacks that it neither refreshes nor updates. */
 export function extentOf(version: string, name: StackName, releases = Fixtures.all()): Extent {
-  if (version === releases.at(-1)?.version) return "whole";
+  // The engine plans the same steps for each store, so MinIO's stack stands for these two.
+  if (version === releases.at(-1)?.version) return name === "garage" || name === "ceph" ? "changes" : "whole";
   // They hold the first format of waiting keys.
-  if (version === "0.4.0" && name === "apps") return "whole";
+  if (version === "0.4.0" && name === "apps") return "changes";
   if (version === "0.4.0" && name === "controller") return "destroy";
   // Its adopted Secret has no digests, and its accounts have no lineage.
   if (version === "0.5.0" && name === "apps") return "destroy";

@@ -7,6 +7,7 @@ import { FakeRookProvisioner } from "../../support/models/controller-mode/fake-r
 import { StandInController } from "../../support/models/controller-mode/stand-in-controller";
 import { StandInOperator } from "../../support/models/controller-mode/stand-in-operator";
 import type { FakeKubelet } from "../../support/fake-kubelet";
+import { quickProgram } from "../../support/programs/program";
 import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
@@ -81,6 +82,7 @@ export class Sandbox {
         ...store.environment,
         ...store.programEnvironment,
         ...databases.environment,
+        ...quickProgram,
         KUBECONFIG: cluster.plane.kubeconfig,
         PULUMI_CONFIG_PASSPHRASE: "compatibility-test",
         // Write the state once per command, not after every step.
@@ -128,6 +130,12 @@ export class Sandbox {
     if (current.size === 0) return state;
     const pattern = new RegExp([...current.keys()].join("|"), "g");
     return JSON.parse(JSON.stringify(state).replace(pattern, (text) => current.get(text) ?? text)) as State;
+  }
+
+  /** The snapshot with a state that this sandbox has written, which names this sandbox's servers. */
+  withState(snapshot: StackSnapshot, state: State): StackSnapshot {
+    const store = { ...snapshot.store, identity: this.store.identity };
+    return { ...snapshot, state, store, databaseIdentity: this.databases.identity };
   }
 
   /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */

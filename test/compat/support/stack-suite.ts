@@ -4,6 +4,7 @@ import { startFaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { accessesIn } from "../../support/cli/status";
 import { runProgram } from "../../support/packaging/installed-package";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { previewInProcess } from "../in-process/preview";
 import { withoutNewAnchors } from "./anchors";
 import { changedInputs } from "./changed-inputs";
 import { Checkout } from "./checkout";
@@ -42,10 +43,10 @@ export function describeStacks(file: (typeof files)[keyof typeof files] | (typeo
   }
 }
 
-/** Declares all tests for the stacks that {@link describeStacks} does not run whole. */
+/** Declares all tests for the stacks that {@link describeStacks} does not refresh. */
 export function describeOtherStacks(): void {
   for (const { fixtures, name, extent } of stacks)
-    if (extent !== "whole") describeStack(fixtures, name, "whole");
+    if (extent !== "whole" && extent !== "changes") describeStack(fixtures, name, "whole");
 }
 
 /** Runs the current build against a stack that a release recorded. */
@@ -65,16 +66,16 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
     });
     after(() => stop());
 
-    it(
-      name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
-      async () => {
-        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.preview);
-      },
-    );
+    if (extent === "whole") {
+      it(
+        name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
+        async () => {
+          assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.preview);
+        },
+      );
+    }
 
-    if (extent === "preview") return;
-
-    if (extent === "whole" && name !== "interrupted") {
+    if (extent !== "destroy" && name !== "interrupted") {
       it("has the keys, Secrets, buckets and rights that status expects, and no check fails", async () => {
         const { environment, folder: cwd, variables } = sandbox.stack;
         const PATH = [path.dirname(environment.pulumi), environment.env["PATH"]].join(path.delimiter);
@@ -98,7 +99,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
       });
     }
 
-    if (extent === "whole") {
+    if (extent !== "destroy") {
       it("refreshes without losing a stored value, exposing a secret, changing an input or finding drift", async () => {
         const objects = await sandbox.cluster.capture();
         await sandbox.refresh();
@@ -112,12 +113,16 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
           [],
         );
         assert.deepEqual(await sandbox.cluster.capture(), objects);
-        assert.deepEqual(withoutNewAnchors(fixtures, await sandbox.preview()), expected.previewAfterRefresh);
+        const steps = await (extent === "whole"
+          ? sandbox.preview()
+          : previewInProcess(sandbox.withState(fixture, state)));
+        assert.deepEqual(withoutNewAnchors(fixtures, steps), expected.previewAfterRefresh);
       });
     }
 
     it("is destroyed without an update, and retains exactly what the release retains", async () => {
-      await sandbox.importState(sandbox.stateOf(fixture));
+      // The refresh has changed the state.
+      if (extent !== "destroy") await sandbox.importState(sandbox.stateOf(fixture));
       await sandbox.stack.destroy();
       const inventory = await sandbox.inventory();
       assert.deepEqual(
