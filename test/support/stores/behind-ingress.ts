@@ -12,14 +12,13 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { provideTool } from "../../../tools/toolchain/toolchain";
 import { CertificateAuthority } from "../certificate-authority";
-import { accessesIn } from "../cli/status";
-import { runProgram } from "../packaging/installed-package";
-import { quickProgram } from "../programs/program";
-import { Stack } from "../stack";
+import { accessesIn, runStatus } from "../cli/status";
+import { withEnvironment } from "../environment";
+import type { Declaration, Executor, StackExecutor } from "../sequences/executors/executor";
+import { simulatedExecutor } from "../sequences/executors/simulated";
 import { inventoryReport } from "./inventory";
-import { assertDenied, inventory, objectPermissions } from "./probes";
+import { assertDenied, inventory, keyOf, objectPermissions } from "./probes";
 import { skipIfUnavailable, startStoreOrSkip } from "./start-or-skip";
-import type { Grant } from "./store-driver";
 
 /** A store behind an ingress with TLS and a private CA. */
 export interface ExposedStore {
@@ -85,65 +84,73 @@ export function driverWith(variables: Record<string, string>): Driver {
   );
 }
 
-function program(stores: readonly ExposedStore[], trigger: string): string {
-  const inputs = stores.map(({ exposed: { endpoint, region, iamEndpoint, admin }, caFile }, index) => ({
-    endpoint,
-    region,
-    iamEndpoint,
-    adminEndpoint: admin?.endpoint,
-    caFile,
-    credentialsFromEnv: `STORE${index}`,
-  }));
-  return `import * as cosi from "pulumi-cosi";
-
-const stores: cosi.DriverArgs["s3"][] = ${JSON.stringify(inputs)};
-const names = ${JSON.stringify(stores.map(({ name }) => name))};
-
-export const grants = stores.map((s3, index) => {
-  const driver = new cosi.Driver(names[index], { s3 });
-  const lifecycleRules = [{ id: "tmp", prefix: "tmp/", expirationDays: 7 }];
-  const bucket = new cosi.Bucket(names[index], {
-    driver, name: "photos", deletionPolicy: "Delete",
-    settings: { emptyOnDelete: true, ...(names[index] !== "versitygw" && { lifecycleRules }) },
+function program(stores: readonly ExposedStore[], trigger: string): Declaration[] {
+  return stores.flatMap(({ name, exposed: { endpoint, region, iamEndpoint, admin }, caFile }, index) => {
+    const adminEndpoint = admin?.endpoint;
+    const s3 = { endpoint, region, iamEndpoint, adminEndpoint, caFile, credentialsFromEnv: `STORE${index}` };
+    const lifecycleRules = [{ id: "tmp", prefix: "tmp/", expirationDays: 7 }];
+    const settings = { emptyOnDelete: true, ...(name !== "versitygw" && { lifecycleRules }) };
+    const bucket = {
+      driver: { $resource: `${name}-driver` },
+      name: "photos",
+      deletionPolicy: "Delete",
+      settings,
+    };
+    return [
+      { type: "Driver", name: `${name}-driver`, args: { s3 } },
+      { type: "Bucket", name: `${name}-bucket`, args: bucket },
+      {
+        type: "BucketAccess",
+        name,
+        args: { bucket: { $resource: `${name}-bucket` }, rotation: { trigger } },
+      },
+    ];
   });
-  const access = new cosi.BucketAccess(names[index], { bucket, rotation: { trigger: "${trigger}" } });
-  const { accountId, endpoint, region, accessKeyId, accessSecretKey: secretAccessKey } = access;
-  return { bucket: bucket.bucketId, accountId, endpoint, region, accessKeyId, secretAccessKey };
-});
-`;
 }
 
-/** One stack has a bucket and a key on every store, because each Pulumi command costs seconds. */
+/** One stack of the simulated engine has a bucket and a key on every store. */
 export function describeLifecycle(site: () => IngressSite): void {
   describe("a Pulumi program", () => {
-    let stack: Stack | undefined;
+    let executor: Executor;
+    let stack: StackExecutor;
+    let credentials: Record<string, string>;
     let contentsBefore: unknown;
-    let first: Grant[];
-    const deployed = () => stack ?? assert.fail("no stack");
+    let first: Awaited<ReturnType<typeof grants>>;
     const contents = () => Promise.all(site().stores.map(({ direct }) => inventory(administratorOf(direct))));
-    const grants = async () =>
-      ((await deployed().outputs())["grants"] as Grant[]).map((grant, index) => ({
-        ...grant,
-        ca: site().stores[index]?.exposed.ca,
-      }));
+
+    async function grants() {
+      const state = await stack.state();
+      return site().stores.map(({ name, exposed }) => {
+        const { outputs } = state.find(({ urn }) => urn.endsWith(`::${name}`)) ?? assert.fail(name);
+        return { ...keyOf(outputs), ca: exposed.ca };
+      });
+    }
+
+    async function run(command: "up" | "destroy", trigger = "first"): Promise<void> {
+      const { status, output } = await stack.run({
+        command,
+        program: program(site().stores, trigger),
+        variables: credentials,
+      });
+      assert.equal(status, "succeeded", output);
+    }
 
     before(async () => {
       contentsBefore = await contents();
-      const credentials = site().stores.flatMap(({ direct }, index) =>
-        Object.entries(storeCredentials(direct)).map(
-          ([name, value]) => [name.replace("STORE", `STORE${index}`), value] as const,
+      credentials = Object.fromEntries(
+        site().stores.flatMap(({ direct }, index) =>
+          Object.entries(storeCredentials(direct)).map(
+            ([name, value]) => [name.replace("STORE", `STORE${index}`), value] as const,
+          ),
         ),
       );
-      stack = await Stack.create(
-        { source: program(site().stores, "first") },
-        { ...Object.fromEntries(credentials), ...quickProgram },
-        { kubernetesPlugin: false },
-      );
+      executor = await simulatedExecutor();
+      stack = await executor.createStack("test");
     });
-    after(() => stack?.remove());
+    after(() => executor.stop());
 
     it("creates buckets with settings, and keys that work at the ingress", async () => {
-      await deployed().up();
+      await run("up");
       first = await grants();
       for (const [index, { name, exposed, variables }] of site().stores.entries()) {
         const grant = first[index] ?? assert.fail(name);
@@ -156,13 +163,11 @@ export function describeLifecycle(site: () => IngressSite): void {
     });
 
     it("passes status", async () => {
-      const { environment, folder: cwd, variables } = deployed();
-      const args = [join(__dirname, "../../../dist/cli/main.js"), "status", "--json"];
-      const env = { ...environment.env, ...variables };
-      const { code, text, stdout } = await runProgram(process.execPath, args, { cwd, env });
-      assert.equal(code, 0, text);
+      const state = await stack.state();
+      const result = await withEnvironment(credentials, () => runStatus(state, "--json"));
+      assert.equal(result.code, 0, result.out + result.err);
       assert.deepEqual(
-        accessesIn({ out: stdout })
+        accessesIn(result)
           .map(({ name, keys }) => `${name} ${keys.map(({ atStore }) => atStore).join()}`)
           .sort(),
         STORE_NAMES.map((name) => `${name} works`).sort(),
@@ -170,15 +175,14 @@ export function describeLifecycle(site: () => IngressSite): void {
     });
 
     it("revokes the old keys in a rotation [DATA-015]", async () => {
-      deployed().write(program(site().stores, "second"));
-      await deployed().up();
+      await run("up", "second");
       for (const grant of await grants())
         assert.deepEqual(await objectPermissions(grant), ["list", "get", "put", "delete"]);
       for (const grant of first) await assertDenied(grant);
     });
 
     it("has one managed bucket and account in each inventory", async () => {
-      const state = JSON.parse((await deployed().state()).text) as object;
+      const state = { deployment: { resources: await stack.state() } };
       for (const { name, variables } of site().stores) {
         const { buckets, accounts } = await inventoryReport(variables, state);
         const managed = [...buckets, ...accounts].filter(({ status }) => status === "managed");
@@ -187,7 +191,7 @@ export function describeLifecycle(site: () => IngressSite): void {
     });
 
     it("leaves nothing after destroy", async () => {
-      await deployed().destroy();
+      await run("destroy");
       assert.deepEqual(await contents(), contentsBefore);
     });
   });
