@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { runCommandLine } from "../../cli/commands";
+import { quickProgram } from "../support/programs/program";
 import { Stack } from "../support/stack";
 
 describe("commands that read a stack with a passphrase, through the Pulumi CLI", () => {
   let stack: Stack;
   let passphrase: string;
   before(async () => {
-    stack = await Stack.create({ source: "" });
+    stack = await Stack.create({ source: "" }, quickProgram);
     passphrase = stack.environment.env["PULUMI_CONFIG_PASSPHRASE"] ?? assert.fail();
     await stack.succeed(["config", "set", "--secret", "token", "value"]);
     await stack.succeed(["up", "--yes", "--skip-preview"]);

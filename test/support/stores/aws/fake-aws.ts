@@ -96,7 +96,7 @@ export class FakeAws {
         S3_DRIVER_CLIENT_ENDPOINT: moto.endpoint,
         HTTPS_PROXY: proxy.url,
         NO_PROXY: "127.0.0.1,localhost",
-        NODE_OPTIONS: `--require ${JSON.stringify(join(__dirname, "loopback-only.cjs"))}`,
+        NODE_OPTIONS: `${process.env["NODE_OPTIONS"] ?? ""} --require ${JSON.stringify(join(__dirname, "loopback-only.cjs"))}`,
         AWS_EC2_METADATA_DISABLED: "true",
       },
       async stop() {
