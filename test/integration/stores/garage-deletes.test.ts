@@ -40,7 +40,7 @@ describe("a delete on Garage, where a bucket can outlive its name", () => {
     admin = store.admin ?? assert.fail();
     proxy = await GarageProxy.start(admin);
     const { secretToken: token } = await call<{ secretToken: string }>("CreateAdminToken", { scope });
-    await lowerHashCost(store.folder, token);
+    lowerHashCost(store.folder, token);
     const scoped = { ...store, admin: { endpoint: proxy.endpoint, token } };
     first = await startStoreDriver(scoped, {
       actionFor: ({ url }) => (refused?.test(url) ? "refuse" : "pass"),

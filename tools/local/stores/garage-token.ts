@@ -14,8 +14,8 @@ const STORED_HASH = /\$argon2id\$v=19\$m=19456,t=2,p=1\$[\w+/]{22}\$[\w+/]{43}/;
  * @param folder - The folder of a running node.
  * @param token - The `secretToken` of `CreateAdminToken`, which is an ID and a secret, separated by a dot.
  */
-export async function lowerHashCost(folder: string, token: string): Promise<void> {
-  const { DatabaseSync } = await import("node:sqlite");
+export function lowerHashCost(folder: string, token: string): void {
+  const { DatabaseSync } = loadSqlite();
   const database = new DatabaseSync(join(folder, "meta", "db.sqlite"), { timeout: 60_000 });
   try {
     const table = "tree_admin_token_COLON_table";
@@ -29,6 +29,17 @@ export async function lowerHashCost(folder: string, token: string): Promise<void
     }
   } finally {
     database.close();
+  }
+}
+
+/** Node 22 warns that the module is experimental, and the tests of the demo accept no warning. */
+function loadSqlite() {
+  const emitWarning = process.emitWarning.bind(process);
+  process.emitWarning = () => undefined;
+  try {
+    return process.getBuiltinModule("node:sqlite");
+  } finally {
+    process.emitWarning = emitWarning;
   }
 }
 

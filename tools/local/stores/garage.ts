@@ -54,7 +54,7 @@ export const garage: StoreRecipe = {
 async function withCheapToken(admin: AdminAccess, folder: string): Promise<AdminAccess> {
   const request = { name: "tests", neverExpires: true, scope: ["*"] };
   const { secretToken } = await garageCall<{ secretToken: string }>(admin, "CreateAdminToken", request);
-  await lowerHashCost(folder, secretToken);
+  lowerHashCost(folder, secretToken);
   return { ...admin, token: secretToken };
 }
 
