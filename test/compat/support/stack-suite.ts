@@ -25,9 +25,6 @@ const files = {
   interrupted: "interrupted",
 } as const satisfies Record<Exclude<StackName, "plugin">, string>;
 
-/** An apps stack takes as long as the other files, so these have their own. */
-const ownFiles = ["apps-0.4.0", "apps-0.5.0"] as const;
-
 /** The recorded stacks. Those of one name are neighbours, because they can share an API server. */
 const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
   Fixtures.all()
@@ -36,11 +33,9 @@ const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
 );
 
 /** Declares the tests of `test:integration` for one file's stacks. */
-export function describeStacks(file: (typeof files)[keyof typeof files] | (typeof ownFiles)[number]): void {
-  for (const { fixtures, name, extent } of stacks) {
-    const assigned = ownFiles.find((own) => own === `${name}-${fixtures.version}`) ?? files[name];
-    if (assigned === file && extent !== "none") describeStack(fixtures, name, extent);
-  }
+export function describeStacks(file: (typeof files)[keyof typeof files]): void {
+  for (const { fixtures, name, extent } of stacks)
+    if (files[name] === file && extent !== "none") describeStack(fixtures, name, extent);
 }
 
 /** Declares all tests for the stacks that {@link describeStacks} does not refresh. */
