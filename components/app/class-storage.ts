@@ -1,6 +1,7 @@
 // The two sources in which the cluster's controller provisions the bucket.
 import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
+import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
 import {
   ControlledBucketAccess,
   ControlledBucketClaim,
@@ -31,7 +32,8 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       spec: { bucketClassName, protocols: ["S3"] },
       protectData: args.protectData,
       repairStatus: args.repairStatus,
-      __accessClassName: accessClassName,
+      // A dependency would let `--target-dependents` delete the claim along with the access class.
+      __accessClassName: valueWithoutDependencies(accessClassName),
     },
     { ...childOptions(scope, "protectData"), aliases: otherSources("bucketClassName") },
   );

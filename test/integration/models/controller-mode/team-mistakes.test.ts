@@ -22,7 +22,6 @@ import type { Executor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
-/** `PULUMI_COSI_TEST_TEAM_SEEDS=1-50` searches with others. */
 const [from = 1, to = 4] = process.env["PULUMI_COSI_TEST_TEAM_SEEDS"]?.split("-").map(Number) ?? [];
 const seeds = Array.from({ length: to - from + 1 }, (_, index) => from + index);
 
@@ -81,6 +80,33 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     await up("succeeded", program);
     assert.deepEqual(await team.objects(), objects);
     assert.ok(await application.hasData(await team.secret()));
+  });
+
+  it("keeps the claim when its access class is destroyed with its dependents", async () => {
+    const stack = await executor.createStack("administrator");
+    const bucketAccessClassName = { $resource: "own-keys", output: "className" };
+    const program = [
+      {
+        type: "objectstorage.BucketAccessClass",
+        name: "own-keys",
+        args: { mode: "controller", driverName: env.driverName, authenticationType: "Key" },
+      },
+      {
+        type: "AppBucket",
+        name: "photos",
+        args: { namespace: team.namespaces[0], bucketClassName: "gold", bucketAccessClassName },
+      },
+    ];
+    const { variables } = env.cluster;
+    for (const more of [
+      { command: "up" },
+      { command: "destroy", targets: ["BucketAccessClass::own-keys"] },
+    ] as const) {
+      const { status, output } = await stack.run({ program, variables, ...more });
+      assert.equal(status, "succeeded", output);
+    }
+    // Only the claim is left.
+    assert.deepEqual([(await team.objects()).length, (await team.claimedBuckets()).length], [1, 1]);
   });
 
   for (const data of ["keep", "delete"] as const) {
