@@ -61,6 +61,8 @@ export class StackState {
   /** The unparsed entries behind {@link read}, with encrypted secrets. It is public only so that tests can replace it. */
   resources(): Promise<unknown[] | undefined> {
     if (!this.exists) return Promise.resolve([]);
+    // Nothing could confirm the export yet. This result is not kept, because a later call of the run may name the stack.
+    if ((this.name ?? this.sampleUrn) === undefined) return Promise.resolve(undefined);
     // The CLI's output is not shown, because it may quote the state.
     return (this.#resources ??= this.#exportConfirmed().catch(() => undefined));
   }

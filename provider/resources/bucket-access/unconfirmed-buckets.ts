@@ -49,7 +49,8 @@ async function requiresRecord(ctx: RunContext, driver: Grant["driver"], bucketId
   if (known?.requiresRecord !== undefined) return known.requiresRecord;
   if (known?.store === undefined && !servesExtension(ctx, driver)) return false;
   // The run has had no call for the bucket, because `--target` skips it or because another stack has it.
-  const stored = (await ctx.state.read())?.resourcesOfBucket(bucketId, driver.seed) ?? [];
+  // Such a run may never learn the stack's name. The Driver's seed shows that an entry is of this stack.
+  const stored = (await ctx.state.readUnconfirmed())?.resourcesOfBucket(bucketId, driver.seed) ?? [];
   return stored.length === 0 ? known?.ownership !== undefined : stored.some(isUnconfirmed);
 }
 

@@ -24,6 +24,7 @@ describe("the reader of the stack's state, under a fake CLI", function () {
     known: Partial<StackState>,
     args: string[],
     script = exportsArguments,
+    code = provider,
   ): Promise<unknown> {
     const { path: cwd, remove } = await createRunFolder("cli");
     try {
@@ -35,7 +36,7 @@ describe("the reader of the stack's state, under a fake CLI", function () {
       const env = {
         PATH: "/nonexistent",
         NODE: process.execPath,
-        PROVIDER: provider,
+        PROVIDER: code,
         KNOWN: JSON.stringify(known),
       };
       return JSON.parse(
@@ -64,5 +65,31 @@ describe("the reader of the stack's state, under a fake CLI", function () {
     assert.equal(await read(known, [], "exit 1"), "unknown");
     assert.equal(await read(known, [], "echo {}"), "unknown");
     assert.equal(await read({ sampleUrn: urn.replace("prod", "dev") }, []), "unknown");
+  });
+
+  it("shows which buckets need their record, if --target skips the resources that name the stack [DATA-018]", async () => {
+    const driver = { seed: "seed", driverName: "s3.pulumi-cosi.dev" };
+    const resources = Object.entries({ own: {}, confirmed: { __isConfirmed: true } }).map(
+      ([bucketId, marks]) => ({
+        urn: `urn:pulumi:prod::shop::pulumi-nodejs:dynamic/cosi:Bucket::${bucketId}`,
+        type: "pulumi-nodejs:dynamic/cosi:Bucket",
+        outputs: { bucketId, driver, ...marks },
+      }),
+    );
+    const grant = { driver, bucketId: "own", additionalBuckets: [{ bucketId: "confirmed" }] };
+    const load = (file: string) =>
+      `require(${JSON.stringify(require.resolve(`pulumi-cosi/provider/${file}`))})`;
+    // The diff of a rotation reads the state. Only the create of an app component's key then passes a URN.
+    const code = `
+      const check = async (sampleUrn) => {
+        const ctx = new (${load("run/context")}.RunContext)();
+        ctx.state.exists = true;
+        await ctx.state.read();
+        ctx.state.sampleUrn = sampleUrn;
+        return ${load("resources/bucket-access/unconfirmed-buckets")}.unconfirmedBuckets(ctx, ${JSON.stringify(grant)});
+      };
+      Promise.all([check(), check("${urn}")]).then((buckets) => console.log(JSON.stringify(buckets)));`;
+    const script = `echo '${JSON.stringify({ deployment: { resources } })}'`;
+    assert.deepEqual(await read({}, [], script, code), [["own"], ["own"]]);
   });
 });
