@@ -2,7 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { BucketObjects } from "../../provider/lifecycle/model";
 import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
+import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
@@ -80,7 +80,7 @@ export function snapshotClass(bucketClass: BucketClassValues): DeepInput<BucketC
     driverName: bucketClass.driverName,
     deletionPolicy: bucketClass.deletionPolicy,
     parameters,
-    secretParameters: isSecretInput(parameters),
+    secretParameters: secretFlag(parameters),
   };
 }
 

@@ -1,6 +1,12 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
-import { customResource, guardName, uidOf, type ObjectScope } from "../kubernetes/custom-resource";
+import {
+  customResource,
+  guardName,
+  namespaceOf,
+  uidOf,
+  type ObjectScope,
+} from "../kubernetes/custom-resource";
 import type { DeletionArgs } from "./bucket-object";
 import type { Source } from "./source";
 
@@ -45,5 +51,5 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
     dependsOn: [source.resource, parts.bucketGuard],
   });
   const claim = { namespace, name: guard.name, uid: uidOf(object) };
-  return { object, claim, namespace: object.metadata.namespace };
+  return { object, claim, namespace: namespaceOf(object, namespace) };
 }

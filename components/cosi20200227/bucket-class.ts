@@ -3,7 +3,7 @@ import type { AccessMode } from "../../provider/contracts/contract";
 import { caseOf, type BucketCase, type BucketClassCopy } from "../../provider/models/cosi-2020-02/specs";
 import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protocols";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
+import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
@@ -198,7 +198,7 @@ export class BucketClass extends ComponentResource {
       secretRef: this.#secretRef,
       parameters: this.parameters,
       // Both are sent to the driver as parameters.
-      secretParameters: isSecretInput([this.parameters, this.#bucketIdentifier]),
+      secretParameters: secretFlag([this.parameters, this.#bucketIdentifier]),
     };
   }
 }

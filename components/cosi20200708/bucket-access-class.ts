@@ -4,7 +4,7 @@ import { permissionsProblem } from "../../provider/contracts/cosi-2020-07/permis
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
+import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { isRecord } from "../../provider/util/values";
 import { validProtocol } from "../cosi-proposals/values";
@@ -123,7 +123,7 @@ export class BucketAccessClass extends ComponentResource {
       protocol: this.protocol,
       policyActions: this.policyActions,
       parameters: this.parameters,
-      secretParameters: isSecretInput(this.parameters),
+      secretParameters: secretFlag(this.parameters),
     };
   }
 }

@@ -7,6 +7,7 @@ import { BucketBinding } from "../../provider/models/cosi-2020-07/bucket-binding
 import { accessNameOf, namespaceOfProvisioner } from "../../provider/models/cosi-2020-07/names";
 import type { AccessClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
+import { withoutEmptySecrets } from "../../provider/pulumi/derive";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import type { Driver } from "../../provider/resources/driver/driver";
@@ -265,7 +266,9 @@ export class BucketAccessRequest extends ComponentResource {
         authenticationType: "serviceAccountName" in recipient ? "IAM" : "Key",
         bucketAccessClassName: className,
         parameters: checked.apply(({ parameters }) => parameters),
-        policyActions: optional(checked.apply(({ policyActions }) => policyActions ?? undefined)),
+        policyActions: withoutEmptySecrets(
+          optional(checked.apply(({ policyActions }) => policyActions ?? undefined)),
+        ),
         __liveClass: {
           kind: kinds.bucketAccessClass,
           driverName: accessProvisioner,

@@ -8,7 +8,7 @@ import {
   type ReleasePolicy,
 } from "../../provider/models/cosi-proposals/protocols";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
+import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
@@ -175,7 +175,7 @@ export class BucketClass extends ComponentResource {
       anonymousAccessMode: this.anonymousAccessMode,
       additionalPermittedNamespaces: this.additionalPermittedNamespaces,
       parameters: this.parameters,
-      secretParameters: isSecretInput(this.parameters),
+      secretParameters: secretFlag(this.parameters),
     };
   }
 }

@@ -20,6 +20,7 @@ import {
   asInput,
   customResource,
   guardName,
+  namespaceOf,
   modelInputs,
   uidOf,
   type MetadataArgs,
@@ -242,7 +243,7 @@ export class BucketRequest extends ComponentResource {
       this.bucketName = publish(binding.id);
     }
     this.boundNamespace = pulumi
-      .all([object.metadata.namespace, direct(this.bucketName)])
+      .all([namespaceOf(object, this.namespace), direct(this.bucketName)])
       .apply(([namespace]) => namespace);
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });
   }

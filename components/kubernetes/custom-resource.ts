@@ -2,6 +2,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { isRecord } from "../../provider/util/values";
 import { withInheritedAliases } from "../../provider/pulumi/aliased";
+import { derive, withoutEmptySecrets } from "../../provider/pulumi/derive";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
 import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
@@ -200,7 +201,7 @@ export function customResource(
   };
   return new k8s.apiextensions.CustomResource(
     logicalName,
-    { apiVersion, kind, metadata, ...fields },
+    { apiVersion, kind, metadata, ...withoutEmptySecrets(fields) },
     withInheritedAliases(`kubernetes:${apiVersion}:${kind}`, logicalName, opts),
   );
 }
@@ -286,7 +287,14 @@ function ownershipAnnotations(
  */
 export function uidOf(object: WrittenObject): pulumi.Output<string> {
   // Both outputs belong to the object, so a plan and its update record the same dependencies.
-  return object.id.apply(() => object.metadata.apply(({ uid }) => uid));
+  const uid = object.id.apply(() => object.metadata.apply((metadata) => metadata.uid));
+  // The SDK marks all of `metadata` as secret if one annotation is.
+  return pulumi.unsecret(uid);
+}
+
+/** The object's namespace as an output of the object. It is secret only if the argument `given` is. */
+export function namespaceOf(object: WrittenObject, given: pulumi.Output<string>): pulumi.Output<string> {
+  return derive([pulumi.unsecret(object.metadata.namespace), given], ([namespace]) => namespace);
 }
 
 /** `<prefix><uid>`. Absent if the UID is absent, in which case the recorded name is used. */

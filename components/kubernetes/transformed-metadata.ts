@@ -6,20 +6,27 @@
  * name or namespace would replace the claim. Objects that dynamic resources write match no such transformation.
  */
 import * as pulumi from "@pulumi/pulumi";
-import { dependenciesOf, resolveInput, withDependencies } from "../../provider/pulumi/derive";
+import {
+  dependenciesOf,
+  resolveInput,
+  secretOf,
+  unknownOutput,
+  withDependencies,
+} from "../../provider/pulumi/derive";
 import {
   appendTransformation,
   createOutput,
-  internalsOf,
-  unknownIfNull,
   wrapTransformations,
 } from "../../provider/pulumi/sdk-workarounds";
 import { withCode } from "../../provider/util/errors";
 import { select, split } from "../../provider/util/select";
-import { readRecord, sameValue } from "../../provider/util/values";
+import { mapValues, readRecord, sameValue } from "../../provider/util/values";
 import type { NamedComponent } from "./custom-resource";
 
 const maps = ["labels", "annotations"] as const;
+
+/** The other fields that a client can write. Only a transformation adds them. */
+const addableFields = ["namespace", "ownerReferences", "finalizers"];
 
 /** The inputs of `metadata` other than the program's labels and annotations. */
 interface Identity {
@@ -42,6 +49,7 @@ export function mergingMetadata(
     // Children inherit the transformation.
     if (hasRun) return undefined;
     hasRun = true;
+    const fields = new Set<string>(maps);
     wrapTransformations(resource, (transformation) => (args) => {
       const given: unknown = args.props["metadata"];
       if (!pulumi.Output.isInstance(given)) return transformation(args);
@@ -53,6 +61,7 @@ export function mergingMetadata(
       const own = { ...args, props: { ...args.props, metadata: Object.assign(editable, offered) } };
       const { props, opts } = transformation(own) ?? own;
       const edited = readRecord(props)["metadata"];
+      if (edited !== editable) for (const field of addableFields) fields.add(field);
       const [changed, others] = split(fieldsSetOn(edited), (key) => key in offered);
       const isPlain = !pulumi.Output.isInstance(edited);
       if (!isPlain) warnOfIgnored(named, edited, others);
@@ -66,7 +75,7 @@ export function mergingMetadata(
       const metadata = added.length === 0 ? edited : withAdded(edited, added, managed);
       return { props: { ...props, metadata }, opts };
     });
-    appendTransformation(resource, replacedOnlyWith(identity));
+    appendTransformation(resource, replacedOnlyWith(identity, fields));
     return undefined;
   };
 }
@@ -74,30 +83,52 @@ export function mergingMetadata(
 /**
  * Before Pulumi deletes a resource to replace it, it deletes every object whose `metadata` depends on that resource,
  * because the name might change. The sources of labels and annotations therefore move to `dependsOn`.
+ *
+ * @param fields The fields that `metadata` can have.
  */
-function replacedOnlyWith(identity: Identity): pulumi.ResourceTransformation {
+function replacedOnlyWith(identity: Identity, fields: ReadonlySet<string>): pulumi.ResourceTransformation {
   return ({ props, opts }) => {
-    const metadata: unknown = props["metadata"];
+    const given: unknown = props["metadata"];
+    const value = fieldByField(given, identity, fields);
+    const metadata = createOutput(
+      [],
+      value,
+      Promise.resolve(true),
+      Promise.resolve(false),
+      Promise.resolve([]),
+    );
     return {
-      props: {
-        ...props,
-        metadata: withDependencies(withKnownName(metadata, identity), dependenciesOf(identity)),
-      },
-      opts: pulumi.mergeOptions(opts, { dependsOn: dependenciesOf(metadata) }),
+      props: { ...props, metadata: withDependencies(metadata, dependenciesOf(identity)) },
+      opts: pulumi.mergeOptions(opts, { dependsOn: dependenciesOf(given) }),
     };
   };
 }
 
-/** One unknown label makes the whole output unknown, and a preview would take that for a new name. */
-function withKnownName(metadata: unknown, identity: Identity): unknown {
-  if (!pulumi.runtime.isDryRun() || !pulumi.Output.isInstance(metadata)) return metadata;
-  const { isKnown, isSecret } = internalsOf(metadata);
-  const value = Promise.all([isKnown, resolveInput(identity)]).then(([isWhole, { value: known }]) => {
-    if (isWhole || known === undefined) return metadata;
-    const pending = unknownIfNull(pulumi.output(null));
-    return { ...select(known, ["name", "namespace"]), labels: pending, annotations: pending };
-  });
-  return createOutput([], value, Promise.resolve(true), isSecret, Promise.resolve([]));
+/**
+ * One unknown label makes the whole of `metadata` unknown, and a preview would take that for a new name. So the preview
+ * gets the name and the namespace, and an unknown value for each other field.
+ *
+ * A saved plan accepts any value for an unknown field, but neither a further field nor a secret in place of the whole
+ * object. An unknown value can turn out to be secret, so it is always the fields that are marked as secret.
+ */
+async function fieldByField(
+  metadata: unknown,
+  identity: Identity,
+  fields: ReadonlySet<string>,
+): Promise<unknown> {
+  const [{ value, isSecret }, { value: known }] = await Promise.all([
+    resolveInput(metadata as pulumi.Input<object>),
+    resolveInput(identity),
+  ]);
+  const place = select(identity, ["name", "namespace"]);
+  if (value === undefined) {
+    if (known === undefined || !pulumi.runtime.isDryRun()) return unknownOutput();
+    return { ...Object.fromEntries([...fields].map((field) => [field, unknownOutput()])), ...place };
+  }
+  if (!isSecret) return metadata;
+  return mapValues(definedIn(value), (field, key) =>
+    (key === "name" || key === "namespace") && field === known?.[key] ? place[key] : secretOf(field),
+  );
 }
 
 let outputMembers: readonly string[] | undefined;

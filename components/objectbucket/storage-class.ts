@@ -10,7 +10,7 @@ import {
 } from "../../provider/models/objectbucket/class-parameters";
 import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import type { DeepInput } from "../../provider/pulumi/resource";
-import { isSecretInput } from "../../provider/pulumi/secret-input";
+import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
@@ -25,6 +25,7 @@ import {
   type NamedComponent,
 } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
+import { unlessEmpty } from "../kubernetes/transformed-metadata";
 import { bothSet, ProblemError, validateInput, validateNow, validNamespace } from "../kubernetes/validation";
 import { createScope } from "./installation";
 import { writeRole, type SubjectArgs } from "./role";
@@ -163,7 +164,12 @@ export class StorageClass extends ComponentResource {
       reclaimPolicy: this.reclaimPolicy,
       ...(args.parameters === undefined ? {} : { parameters: this.parameters }),
     };
-    guardedResource(scope, guard, { name: this.className, fields, immutable: fields });
+    guardedResource(scope, guard, {
+      name: this.className,
+      // The plugin drops an empty map only if it knows the whole object, so a saved plan would expect the map.
+      fields: { ...fields, ...(fields.parameters && { parameters: fields.parameters.apply(unlessEmpty) }) },
+      immutable: fields,
+    });
     const { viewers = [] } = args;
     // `writeRole` rejects a value that is not an array.
     if (viewers.length !== 0) {
@@ -184,7 +190,7 @@ export class StorageClass extends ComponentResource {
       name: this.className,
       reclaimPolicy: this.reclaimPolicy,
       parameters: this.parameters,
-      secretParameters: isSecretInput(this.parameters),
+      secretParameters: secretFlag(this.parameters),
     };
   }
 }

@@ -28,6 +28,11 @@ export function secretOf<Input>(input: Input): pulumi.Output<pulumi.Unwrap<Input
   return outputOf(input, { ...noMarks(), isSecret: true }, (value) => value);
 }
 
+/** An output that is unknown, and neither secret nor dependent on a resource. A saved plan accepts any value for it. */
+export function unknownOutput(): pulumi.Output<unknown> {
+  return outputOf(undefined, { ...noMarks(), isKnown: false }, () => undefined);
+}
+
 function outputOf<Result>(
   input: unknown,
   marks: Marks,
@@ -61,11 +66,34 @@ export async function dependenciesOf(input: unknown): Promise<pulumi.Resource[]>
 
 /** Copies an input, and makes each output in it depend only on `resources`. Each stays as known and as secret as it is. */
 export function withDependencies<Input>(input: Input, resources: Promise<pulumi.Resource[]>): Input {
+  return mapOutputs(input, (output, value) =>
+    createOutput([], value, output.isKnown, output.isSecret, resources),
+  );
+}
+
+/**
+ * Copies an input, and makes the secrets in it plain that have no value, or none yet. The Kubernetes plugin rejects a
+ * secret without a value, and a saved plan does not let an unknown secret turn out to be absent.
+ */
+export function withoutEmptySecrets<Input>(input: Input): Input {
+  return mapOutputs(input, (output, value) => {
+    const isSecret = Promise.all([output.isSecret, output.isKnown, value]).then(
+      ([isMarked, isKnown, own]) => isMarked && isKnown && own !== undefined && own !== null,
+    );
+    return createOutput(output.resources(), value, output.isKnown, isSecret, output.allResources());
+  });
+}
+
+/** @param rebuild Gets each output, and a copy of its value. */
+function mapOutputs<Input>(
+  input: Input,
+  rebuild: (output: ReturnType<typeof internalsOf>, value: Promise<unknown>) => pulumi.Output<unknown>,
+): Input {
   const copy = (part: unknown): unknown => {
     if (part instanceof Promise) return part.then(copy);
     if (pulumi.Output.isInstance(part)) {
       const output = internalsOf(part);
-      return createOutput([], output.promise(true).then(copy), output.isKnown, output.isSecret, resources);
+      return rebuild(output, output.promise(true).then(copy));
     }
     if (Array.isArray(part)) return part.map(copy);
     return isRecord(part) && !isUnknown(part) && !pulumi.Resource.isInstance(part)
@@ -73,6 +101,17 @@ export function withDependencies<Input>(input: Input, resources: Promise<pulumi.
       : part;
   };
   return copy(input) as Input;
+}
+
+/**
+ * Makes a list unknown as a whole while one of `parts` is. If such a part turns out to be secret, Pulumi marks the whole
+ * list as secret, and a saved plan that has the list's entries would reject that.
+ */
+export function unknownAlongWith(parts: readonly unknown[], list: readonly unknown[]): pulumi.Input<unknown> {
+  if (parts.every((part) => typeof part !== "object")) return list;
+  return resolveInput(parts).then(({ value }) =>
+    value === undefined ? derive([list], ([all]) => all) : list,
+  );
 }
 
 function noMarks(): Marks {

@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { resolveInput } from "./derive";
+import { resolveInput, unknownOutput } from "./derive";
 import { secretValues } from "../util/values";
 import type { RunContext } from "../run/context";
 
@@ -10,6 +10,18 @@ import type { RunContext } from "../run/context";
 export async function isSecretInput(value: unknown): Promise<true | undefined> {
   if (typeof value !== "object") return undefined;
   return (await resolveInput(value)).isSecret ? true : undefined;
+}
+
+/**
+ * Like {@link isSecretInput}, for a flag inside a visible input, which a saved plan compares. An unknown value can turn
+ * out to be secret, so its flag is unknown too.
+ */
+export function secretFlag(input: object | undefined): Promise<true | undefined> {
+  const flag = resolveInput([input]).then(({ value, isSecret }) =>
+    isSecret ? true : value === undefined ? unknownOutput() : undefined,
+  );
+  // The SDK resolves an output inside a promise.
+  return flag as Promise<true | undefined>;
 }
 
 /** Parameters, and whether any of them is secret. */
@@ -27,10 +39,14 @@ export function maskParameters(ctx: RunContext, inputs: Parameters): void {
 /**
  * Marks secret parameters explicitly. Pulumi infers secrecy from the program, which may no longer contain values
  * that were copied from a class.
+ *
+ * @param program For `check`. The program's own parameters keep their marks. Otherwise one unknown value that turns out to
+ * be secret would make the others secret too, which a saved plan rejects.
  */
-export function withSecretParameters<T extends Parameters>(properties: T): T {
+export function withSecretParameters<T extends Parameters>(properties: T, program?: Parameters): T {
   const { parameters, secretParameters } = properties;
-  if (parameters === undefined || secretParameters !== true) return properties;
+  if (parameters === undefined || secretParameters !== true || parameters === program?.parameters)
+    return properties;
   return { ...properties, parameters: secretValues(parameters) };
 }
 

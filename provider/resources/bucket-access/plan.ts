@@ -120,7 +120,7 @@ export function check(
     ctx.log.warn("access", news.logicalName, text);
   }
   const kept = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
-  return failures.result(withSecretParameters(kept));
+  return failures.result(withSecretParameters(kept, news));
 }
 
 /**

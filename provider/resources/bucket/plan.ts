@@ -83,7 +83,7 @@ export function check(
   inputs.onDelete = onDelete(inputs);
   declareOwnership(ctx, failures, { olds, news, history }, inputs);
   const checked = keepsDriver ? { ...inputs, driver: referenceOutput(inputs.driver) } : inputs;
-  return failures.result(withSecretParameters(checked));
+  return failures.result(withSecretParameters(checked, news));
 }
 
 /** The program's inputs, with the stored values that a rename or an edit of the bucket's class must not change. */

@@ -5,7 +5,8 @@ import * as pulumi from "@pulumi/pulumi";
 import { isUnknown } from "@pulumi/pulumi/output";
 import type { RegisterResourceRequest } from "@pulumi/pulumi/proto/resource_pb";
 import * as cosi from "../../../index";
-import { isSecretOutput, readRecord } from "../../../provider/util/values";
+import { stringAt } from "../../../provider/kubernetes/fields";
+import { isSecretOutput, mapValues, readRecord } from "../../../provider/util/values";
 import { everyComponent } from "../../support/programs/components/every-component";
 import { only, run, type Answer } from "../objectstorage/mocks";
 
@@ -119,27 +120,65 @@ describe("an annotation from another resource's secret output", () => {
         JSON.stringify(inputs, (_key, value: unknown) => (isSecretOutput(value) ? "" : value)),
         /hidden/,
       );
+      // A saved plan, whose preview did not know that the value is secret, would reject a secret `metadata`.
+      assert.equal(stringAt(inputs, "metadata", "name"), "photos");
     });
   }
 });
 
-describe("a label that a preview does not know", () => {
-  it("leaves the claim's name and namespace known", async () => {
+describe("a value in the metadata that a preview does not know", () => {
+  type Source = pulumi.Output<string>;
+
+  /** The claim's metadata in the preview, with `?` for each unknown field. */
+  async function previewed(labelsOf: (source: Source) => object, editWith: (source: Source) => Edit) {
     const program = () => {
       const bucketClass = new cosi.objectstorage.BucketClass("gold", {
         driver: new cosi.Driver("store", { endpoint }),
       });
-      const labels = { app: new k8s.core.v1.ConfigMap("source").metadata.name };
-      new cosi.objectstorage.BucketClaim("photos", { namespace, bucketClass, protocols: ["S3"], labels });
+      const source = new k8s.core.v1.ConfigMap("source").metadata.name;
+      new cosi.objectstorage.BucketClaim(
+        "photos",
+        { namespace, bucketClass, protocols: ["S3"], labels: { ...labelsOf(source) } },
+        { transformations: [transformationOf(editWith(source))] },
+      );
     };
     const answer: Answer = (args) => (args.name === "source" ? { id: "", state: {} } : namedDriver(args));
     const objects = (await run(program, { preview: true, answer })).filter(({ type }) =>
       type.startsWith("kubernetes:"),
     );
     const metadata = readRecord(only(objects, "BucketClaim").inputs["metadata"]);
-    assert.deepEqual([metadata["name"], metadata["namespace"]], ["photos", namespace]);
-    assert.ok(isUnknown(metadata["labels"]));
+    return mapValues(metadata, (value) => (isUnknown(value) ? "?" : value));
+  }
+  const expected = { name: "photos", namespace, labels: "?", annotations: "?" };
+
+  it("leaves the claim's name and namespace known", async () => {
+    assert.deepEqual(
+      await previewed(
+        (app) => ({ app }),
+        () => () => undefined,
+      ),
+      expected,
+    );
   });
+
+  const styles: Record<string, (uid: Source) => Edit> = {
+    "is added inside apply": (uid) => (own) =>
+      pulumi.all([own, uid]).apply(([known, value]) => ({ ...known, ownerReferences: [{ uid: value }] })),
+    "is in a plain copy": (uid) => (own) => ({
+      name: own["name"],
+      namespace: own["namespace"],
+      ownerReferences: [{ uid }],
+    }),
+  };
+  for (const [style, editWith] of Object.entries(styles)) {
+    it(`lets a saved plan accept an owner that ${style}`, async () => {
+      assert.deepEqual(await previewed(() => ({}), editWith), {
+        ...expected,
+        ownerReferences: "?",
+        finalizers: "?",
+      });
+    });
+  }
 });
 
 describe("a transformation of every kubernetes: resource", () => {

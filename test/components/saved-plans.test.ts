@@ -1,0 +1,66 @@
+// A saved plan accepts any value in place of an unknown input that is not marked as secret. Everything else must have the
+// same shape and the same secret marks in the update. test/integration/programs/engine-modes.test.ts runs real plans.
+import assert from "node:assert/strict";
+import * as pulumi from "@pulumi/pulumi";
+import { isUnknown } from "@pulumi/pulumi/output";
+import * as cosi from "../../index";
+import { fieldAt } from "../../provider/kubernetes/fields";
+import { unknownOutput } from "../../provider/pulumi/derive";
+import { holdsSecret } from "../../provider/util/values";
+import { only, run, type Registered } from "./objectstorage/mocks";
+
+const namespace = "shop";
+const endpoint = "unix:///run/cosi/cosi.sock";
+const protocols = ["S3"];
+const pending = <T>() => unknownOutput() as pulumi.Output<T>;
+const objectsIn = (all: Registered[]) => all.filter(({ type }) => type.startsWith("kubernetes:"));
+const dynamicIn = (all: Registered[]) => all.filter(({ type }) => type.startsWith("pulumi-nodejs:"));
+
+describe("the inputs that a saved plan compares", () => {
+  it("do not say whether a class's unknown parameters are secret", async () => {
+    const program = () => {
+      const driver = new cosi.Driver("store", { endpoint });
+      const parameters = { token: pending<string>() };
+      const bucketClass = new cosi.objectstorage.BucketClass("gold", { driver, parameters });
+      new cosi.objectstorage.BucketClaim("photos", { namespace, bucketClass, protocols });
+    };
+    const { inputs } = only(await run(program, { preview: true }), "ClaimBinding");
+    assert.ok(isUnknown(fieldAt(inputs, "bucketClass", "secretParameters")));
+  });
+
+  it("have no entries in a list whose unknown mode could make all of it secret", async () => {
+    const listWith = async (accessMode: () => pulumi.Output<"ro">) => {
+      const program = () => {
+        const driver = new cosi.Driver("store", { endpoint });
+        const additionalBuckets = [{ bucket: new cosi.Bucket("b", { driver }), accessMode: accessMode() }];
+        new cosi.BucketAccess("app", { bucket: new cosi.Bucket("a", { driver }), additionalBuckets });
+      };
+      return only(await run(program, { preview: true }), "BucketAccess").inputs["additionalBuckets"];
+    };
+    assert.ok(isUnknown(await listWith(pending)));
+    assert.match(JSON.stringify(await listWith(() => pulumi.output("ro" as const))), /"accessMode":"ro"/);
+  });
+
+  it("are not secret merely because the claim has a secret annotation", async () => {
+    const registered = await run(() => {
+      const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
+      const driver = new cosi.Driver("store", { endpoint });
+      const bucketClass = new BucketClass("gold", { driver });
+      const bucketAccessClass = new BucketAccessClass("keys", { driver, authenticationType: "Key" });
+      const annotations = { checksum: pulumi.secret("hidden") };
+      const bucketClaim = new BucketClaim("photos", { namespace, bucketClass, protocols, annotations });
+      new BucketAccess("app", { namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "app" });
+    });
+    assert.ok(holdsSecret(only(objectsIn(registered), "BucketClaim").inputs));
+    assert.ok(!holdsSecret(only(objectsIn(registered), "BucketAccess").inputs));
+    assert.ok(!holdsSecret(only(dynamicIn(registered), "ClaimBinding").inputs));
+  });
+
+  it("have no empty parameters of a StorageClass, and no secret without a value", async () => {
+    const registered = await run(() => {
+      const driver = new cosi.Driver("store", { endpoint });
+      new cosi.objectbucket.StorageClass("rook", { driver, parameters: pulumi.secret({}) });
+    });
+    assert.equal(only(objectsIn(registered), "StorageClass").inputs["parameters"] ?? null, null);
+  });
+});
