@@ -1,4 +1,4 @@
-import type * as pulumi from "@pulumi/pulumi";
+import * as pulumi from "@pulumi/pulumi";
 import { withoutNulls } from "../../provider/util/values";
 import { ProblemError, validateNow } from "../kubernetes/validation";
 import { AppWorkload } from "./app-workload";
@@ -47,7 +47,9 @@ export class AppBucketAccess extends AppWorkload {
     const place = { namespace: given.namespace ?? ofBucket?.namespace, cluster: given, inherited };
     const scope = createScope(named, place, opts);
     const declareSecret = workloadSecret(scope, given, variables);
-    Object.assign(this, declareSecret(storage.grant(scope, given), storage.bucketName));
+    // A preview shows this name until the key is known.
+    const bucketName = pulumi.output(given.storeBucketName ?? storage.bucketName);
+    Object.assign(this, declareSecret(storage.grant(scope, given), bucketName));
     this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
   }
 }
