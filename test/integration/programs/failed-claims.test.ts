@@ -20,6 +20,8 @@ for (const [name, args] of Object.entries(JSON.parse(process.env["CLAIMS"]))) {
   const claim = new cosi.objectstorage.BucketClaim(name, { namespace, bucketClass, protocols: ["S3"], ...args });
   const bucket = name === "added" ? claim.bucketName : claim.bucketId;
   new k8s.core.v1.ServiceAccount(name, { metadata: { namespace, name, annotations: { bucket, "pulumi.com/skipAwait": "true" } } });
+  if (name === "added" && process.env["NAME_USER"])
+    new k8s.core.v1.ServiceAccount("name-user", { metadata: { namespace, name: "name-user", annotations: { claim: claim.claimName, "pulumi.com/skipAwait": "true", "pulumi.com/deletionPropagationPolicy": "background" } } });
 }
 if (process.env["WRONG_NAME"]) {
   const args = { driver, driverName: process.env["WRONG_NAME"] };
@@ -80,6 +82,15 @@ describe("claims whose outputs annotate ServiceAccounts", function () {
     assert.ok(deployed.every(({ bucket }) => bucket?.startsWith("bucket-")));
     assert.deepEqual(await accounts(), deployed);
     assert.equal(await cluster.client.get(serviceAccountKind, { namespace, name: "added" }), undefined);
+  });
+
+  it("let --target create one that uses only the name of a claim whose bucket has failed", async () => {
+    await stack.succeed(["up", "--yes", "--skip-preview", "--target", "**ServiceAccount::name-user"], {
+      ...claims({ guard: {}, bucket: {}, added: {} }),
+      NAME_USER: "yes",
+    });
+    const { metadata } = await cluster.get(serviceAccountKind, "name-user", namespace);
+    assert.equal(metadata.annotations?.["claim"], "added");
   });
 
   it("delete none of them in a replacement, even after that failure", async () => {

@@ -28,7 +28,7 @@ export async function startServers(stops: (() => Promise<unknown>)[]) {
   const GIVEN = JSON.stringify({
     direct: await settingsOf(cluster),
     controlled: await settingsOf(controlled.cluster),
-    caBundle: new CertificateAuthority().cert,
+    caBundles: [new CertificateAuthority().cert, new CertificateAuthority().cert],
   });
   const variables = { ...cluster.variables, ...driverEnvironment(store), ...postgres.environment, GIVEN };
   return { cluster, store, variables };
