@@ -50,7 +50,7 @@ import { explain, irreversibleLock, warnOfIdlePurge } from "./settings-errors";
 import { SettingsWriter } from "./settings-writer";
 import { targetOf } from "./target";
 import { validateSettings } from "./validate-settings";
-import { select } from "../../util/select";
+import { select, split } from "../../util/select";
 import { storeAddress } from "./store-name";
 import { withDeclaredRules } from "./declared-rules";
 
@@ -227,7 +227,9 @@ export function warnOfReleasedSettings(
 ): void {
   if (olds.bucketId === null) return;
   const unwritten: readonly string[] = settingFields.filter((field) => !managedFields(olds).includes(field));
-  const declared = settingsInForce(olds.settings, olds.existingBucketId === undefined ? olds.parameters : {});
+  // A setting that the store has rejected does not override the parameter for the same field.
+  const [, written] = split(olds.settings ?? {}, (key) => unwritten.includes(key));
+  const declared = settingsInForce(written, olds.existingBucketId === undefined ? olds.parameters : {});
   // The resource no longer declares these settings, but a failed update has left them in the store.
   const pending = managedFields(olds)
     .filter(

@@ -237,6 +237,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "an expiry that loses its filter, without protectData or a preview": `minio minio
     staging add slot=a setting=expire-tmp unprotected app; staging up
     staging set slot=a setting=expire-all; staging up skip-preview`,
+  "a destroy after a rejected expiry, which leaves the expiry of a parameter in force": `minio minio
+    staging add slot=a parameter=expire-prefix; staging up; staging admin-overwrite-tags slot=a
+    staging set slot=a setting=expire-all; staging up-once`,
   "a claim's expiry that loses its filter while the store has other rules": `minio minio
     staging add-claim slot=a setting=expire-tmp; staging up; staging admin-configure slot=a; staging refresh
     staging set slot=a setting=expire-all; staging up refresh`,
