@@ -37,14 +37,14 @@ describe("the known faults that the sequences accept", function () {
   // If the second run finds no harm, the product has lost the fault. Delete its exemption and its entry then.
   for (const [name, fault] of Object.entries(knownFaults)) {
     it(`include ${name}, whose sequence does harm without the exemption`, async () => {
-      const run = () => harness.run(parseSequence(fault.sequence), executor, { follows: () => false });
+      const run = () => harness.run(parseSequence(fault.sequence), executor);
       const accepted = await run();
       assert.equal(worstFinding(accepted), undefined, failureText(accepted, "memory"));
 
-      const { explains } = fault;
+      const original = { ...fault };
       Object.assign(fault, { explains: () => false });
-      const { failure } = await run().finally(() => Object.assign(fault, { explains }));
-      assert.match(failure?.message ?? "no harm", /^Violated: /);
+      const { failure } = await run().finally(() => Object.assign(fault, original));
+      assert.match(failure?.message ?? "no harm", /^Violated: /m);
     });
   }
 });

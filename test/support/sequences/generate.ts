@@ -245,7 +245,14 @@ function strangerSteps(): fc.Arbitrary<Step[]> {
         { weight: 2, arbitrary: one("admin-recreate", { slot: "a" }) },
         { weight: 1, arbitrary: one("admin-overwrite-tags", { slot: "a" }) },
       ),
-      ...Array.from({ length: roundsPerShortSequence }, () => anyRound).flat(),
+      fc.oneof(
+        one("toggle-access", { slot: "a", role: "second", class: undefined }),
+        one("set", { slot: "a" }),
+        one("rotate", { slot: "a", role: undefined }),
+      ),
+      one("up", { refresh: undefined }),
+      maybe(30, one("up-confirming", { slot: "a" })),
+      ...Array.from({ length: roundsPerShortSequence - 1 }, () => anyRound).flat(),
     )
     .map((parts) => parts.flat());
 }
