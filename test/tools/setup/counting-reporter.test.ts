@@ -63,7 +63,13 @@ describe("a mocha run", () => {
     const args = argumentsFor(
       `describe("a", () => { describe("b", () => { it("works", () => { ${work} }); }); });`,
     );
-    await promisify(execFile)(process.execPath, [mocha, "--reporter-option", `times=${times}`, ...args]);
+    await promisify(execFile)(process.execPath, [
+      mocha,
+      "--timeout=0",
+      "--reporter-option",
+      `times=${times}`,
+      ...args,
+    ]);
     assert.match(fs.readFileSync(times, "utf8"), /^\d+\.\d\t\S+some\.test\.js\t(?!0\.[01])\d+\.\d\n$/);
   });
 
