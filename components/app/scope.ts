@@ -96,7 +96,11 @@ const limits: Readonly<Record<keyof AppBucketArgs | keyof AppBucketAccessArgs, L
   deletionPolicy: setByClass,
   parameters: setByClass,
   serviceAccountName: { sources: ["driver"], reason: "the controller's Secret has no place for a role" },
-  settings: { sources: ["driver"], reason: "the controller does not apply settings" },
+  settings: {
+    sources: ["driver"],
+    reason:
+      "the controller does not apply settings, but the platform team can (docs/teams.md#change-an-existing-bucket)",
+  },
   existingBucketId: { sources: ["driver"], reason: "the controller creates the bucket" },
   existingAccount: { sources: ["driver"], reason: "the controller issues the key" },
   takeOwnershipFrom: { sources: ["driver"], reason: "the controller creates the bucket" },

@@ -1,22 +1,11 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { allow, cosiGroup, rule } from "./rbac";
+import { driverName, storeCredentials, storeVariables } from "./store";
 
 const config = new pulumi.Config();
 const name = "cosi-driver";
 const socket = "/var/lib/cosi/cosi.sock";
-
-/** The driver manages only the buckets and keys that it created under this name. */
-export const driverName = "s3.pulumi-cosi.dev";
-
-// For another store than Garage, change these two. drivers/s3/README.md lists the variables.
-const store = {
-  AWS_REGION: config.get("region") ?? "garage",
-  S3_DRIVER_S3_ENDPOINT: config.require("endpoint"),
-  S3_DRIVER_ADMIN_ENDPOINT: config.require("adminEndpoint"),
-  S3_DRIVER_CLIENT_ENDPOINT: config.get("clientEndpoint") ?? config.require("endpoint"),
-};
-const credentials = { S3_DRIVER_ADMIN_TOKEN: config.requireSecret("adminToken") };
 
 // Anyone who can read Secrets, or create or exec into Pods, in this namespace is an administrator of the store.
 const namespace = new k8s.core.v1.Namespace(name, {
@@ -24,7 +13,7 @@ const namespace = new k8s.core.v1.Namespace(name, {
 }).metadata.name;
 
 // New credentials replace this Secret, which restarts the driver.
-const secret = new k8s.core.v1.Secret(name, { metadata: { namespace }, stringData: credentials });
+const secret = new k8s.core.v1.Secret(name, { metadata: { namespace }, stringData: storeCredentials });
 
 const account = new k8s.core.v1.ServiceAccount(name, { metadata: { namespace, name: "sidecar" } });
 const rights = [
@@ -59,7 +48,7 @@ export function serveTeam(team: string, teamNamespace: pulumi.Input<string>): pu
 }
 
 const variables = {
-  ...store,
+  ...storeVariables,
   // The driver serves any caller, so it listens only on a socket inside its Pod.
   COSI_ENDPOINT: `unix://${socket}`,
   S3_DRIVER_NAME: driverName,

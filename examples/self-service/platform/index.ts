@@ -1,24 +1,32 @@
-// Install COSI's controller and CRDs first:
-// https://github.com/kubernetes-sigs/container-object-storage-interface/tree/v0.2.2#readme
-// The other steps are in docs/teams.md.
+// Install COSI's controller and CRDs first. All steps are in docs/teams.md.
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
-import { driverName } from "./driver";
-import { addTeam } from "./teams";
+import "./bucket-settings";
+import { driverName } from "./store";
+import { addTeam, createNamespace, existingNamespace } from "./teams";
 
 const config = new pulumi.Config();
 
 // Every team can use every class.
-new cosi.objectstorage.BucketClass("standard", {
-  mode: "controller",
-  driverName,
-  deletionPolicy: config.get("deletionPolicy") ?? "Retain",
+const common = { mode: "controller", driverName } as const;
+const deletionPolicy = config.get("deletionPolicy") ?? "Retain";
+new cosi.objectstorage.BucketClass("standard", { ...common, deletionPolicy });
+new cosi.objectstorage.BucketClass("limited", {
+  ...common,
+  deletionPolicy,
+  parameters: { maxSize: config.get("quota") ?? "10Gi" },
 });
 new cosi.objectstorage.BucketAccessClass("read-write", {
-  mode: "controller",
-  driverName,
+  ...common,
   authenticationType: "Key",
   parameters: { accessMode: "rw" },
 });
+new cosi.objectstorage.BucketAccessClass("read-only", {
+  ...common,
+  authenticationType: "Key",
+  parameters: { accessMode: "ro" },
+});
 
-for (const team of config.requireObject<string[]>("teams")) addTeam(team);
+const existing = config.getObject<string[]>("existingNamespaces") ?? [];
+for (const team of config.requireObject<string[]>("teams"))
+  addTeam(team, existing.includes(team) ? existingNamespace(team) : createNamespace(team));

@@ -1,4 +1,5 @@
 import * as k8s from "@pulumi/kubernetes";
+import * as pulumi from "@pulumi/pulumi";
 import { policyBinding } from "./admission-policy";
 import { serveTeam } from "./driver";
 import { allow, cosiGroup, rule } from "./rbac";
@@ -6,15 +7,29 @@ import { allow, cosiGroup, rule } from "./rbac";
 const read = ["get", "list", "watch"];
 const manage = [...read, "create", "patch", "delete"];
 
-/** Declares the team's namespace, with the ServiceAccount `deployer` that runs the team's stacks. */
-export function addTeam(team: string): void {
-  const namespace = new k8s.core.v1.Namespace(
-    team,
-    // A privileged Pod or a hostPath volume could reach the driver's socket and credentials.
-    { metadata: { name: team, labels: { "pod-security.kubernetes.io/enforce": "baseline" } } },
-    // Deleting the namespace would delete the team's claims.
-    { retainOnDelete: true },
-  ).metadata.name;
+// Without Pod Security, a privileged Pod or a hostPath volume could reach the driver's socket and credentials.
+const podSecurity = "pod-security.kubernetes.io/enforce";
+
+/** Declares a team's namespace, and returns its name. */
+export function createNamespace(name: string): pulumi.Output<string> {
+  const metadata = { name, labels: { [podSecurity]: "baseline" } };
+  // Deleting the namespace would delete the team's claims.
+  return new k8s.core.v1.Namespace(name, { metadata }, { retainOnDelete: true }).metadata.name;
+}
+
+/** Checks a namespace that something else manages, and returns its name. */
+export function existingNamespace(name: string): pulumi.Output<string> {
+  return k8s.core.v1.Namespace.get(`existing-${name}`, name).metadata.labels.apply((labels) => {
+    if (["baseline", "restricted"].includes(labels[podSecurity] ?? "")) return name;
+    throw new pulumi.RunError(
+      `Namespace ${name} allows privileged Pods, which could read the driver's credentials. ` +
+        `Give it the label ${podSecurity}=baseline.`,
+    );
+  });
+}
+
+/** Declares the ServiceAccount `deployer`, which runs the team's stacks, and lets the sidecar serve the team. */
+export function addTeam(team: string, namespace: pulumi.Output<string>): void {
   const account = new k8s.core.v1.ServiceAccount(team, { metadata: { namespace, name: "deployer" } });
 
   // Add no rights on */status or objectbucket.io. Each lets a team name another team's bucket despite the policy.

@@ -274,6 +274,8 @@ describe("AppBucket", () => {
           () => new cosi.AppBucket("photos", { namespace, ...source(), [input]: value }),
         );
         assertCode(error, "UnsupportedBySource", `AppBucket photos: ${input} cannot be used with ${name}`);
+        if (input === "settings")
+          assertCode(error, "UnsupportedBySource", "docs/teams.md#change-an-existing-bucket");
       }
     });
   }

@@ -1,15 +1,8 @@
 import assert from "node:assert/strict";
-import { join } from "node:path";
 import { loadAll } from "js-yaml";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
-import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
-import {
-  deploymentKind,
-  podKind,
-  secretKind,
-  type KubernetesObject,
-} from "../../../provider/kubernetes/object";
+import { podKind, pathOf, type KubernetesObject } from "../../../provider/kubernetes/object";
 import {
   bucketAccessKind,
   bucketClaimKind,
@@ -17,17 +10,17 @@ import {
   bucketKind,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { until } from "../../../tools/load/traffic";
+import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
 import { Page } from "../../support/docs/page";
 import { SelfService } from "../../support/examples/self-service";
-import { StandInController } from "../../support/models/controller-mode/stand-in-controller";
-import { runProgram } from "../../support/packaging/installed-package";
+import type { StandInController } from "../../support/models/controller-mode/stand-in-controller";
 import { ctx } from "../../support/run";
 import type { Stack } from "../../support/stack";
+import { runInventory } from "../../support/stores/inventory";
 import { assertDenied, assertWorks } from "../../support/stores/probes";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
-import { startStoreDriver } from "../../support/stores/store-driver";
 
 const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? assert.fail(path.join("."));
 const byPolicy = /ValidatingAdmissionPolicy 'cosi-existing-buckets.*adopt: true/;
@@ -36,25 +29,13 @@ const byPolicy = /ValidatingAdmissionPolicy 'cosi-existing-buckets.*adopt: true/
 describe("examples/self-service on Garage, with stand-ins for COSI's controller and sidecar", function () {
   this.timeout(600_000);
   const page = new Page("docs/teams.md");
-  const cleanups: (() => unknown)[] = [];
-  let env: SelfService, controller: StandInController, shop: Stack, asMail: KubernetesClient;
+  let env: SelfService, controller: StandInController, platform: Stack, shop: Stack, asMail: KubernetesClient;
+  let stop: (() => Promise<void>) | undefined;
   /** The name of the shop's bucket, at the store and in the cluster. */
   let bucket: string;
 
-  const secret = async (namespace: string, name: string) =>
-    decoded(secretFormat, (await env.client.get(secretKind, { namespace, name })) ?? assert.fail(name));
-  async function keyIn(namespace: string, name = "photos") {
-    const data = await secret(namespace, name);
-    return {
-      bucket: text(data, "BUCKET_NAME"),
-      endpoint: text(data, "AWS_ENDPOINT_URL_S3"),
-      region: text(data, "AWS_REGION"),
-      accessKeyId: text(data, "AWS_ACCESS_KEY_ID"),
-      secretAccessKey: text(data, "AWS_SECRET_ACCESS_KEY"),
-    };
-  }
   async function assertReadsPhoto(namespace: string, name?: string): Promise<void> {
-    const key = await keyIn(namespace, name);
+    const key = await env.keyIn(namespace, name);
     const { Body } = await s3Client(key).getObject({ Bucket: key.bucket, Key: "cat" });
     assert.equal(await Body?.transformToString(), "meow");
   }
@@ -78,41 +59,20 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
 
   before(async function () {
     env = await skipIfUnavailable(this, "garage", SelfService.start());
-    cleanups.unshift(() => env.stop());
-    await (await env.platform({ driverImage: "driver", sidecarImage: "sidecar" })).up();
-
-    // No Pod runs here, so the driver is a process with the variables of its container.
-    const deployment = await env.client.get(deploymentKind, {
-      namespace: "cosi-driver",
-      name: "cosi-driver",
-    });
-    const [container] = listAt(deployment, "spec", "template", "spec", "containers");
-    const variables = listAt(container, "env").map(
-      (each) => [text(each, "name"), text(each, "value")] as const,
-    );
-    const driverVariables = {
-      ...Object.fromEntries(variables.filter(([name]) => name !== "COSI_ENDPOINT")),
-      ...(await secret("cosi-driver", text(listAt(container, "envFrom")[0], "secretRef", "name"))),
-    };
-    const driver = await startStoreDriver({ ...env.store, driverVariables });
-    controller = new StandInController(env.client, driver, undefined);
-    cleanups.unshift(
-      () => controller.setBehavior("stuck"),
-      () => driver.stop(),
-    );
-    await controller.start(env.api.plane.kubeconfig);
+    stop = () => env.stop();
+    platform = await env.platform({ driverImage: "driver", sidecarImage: "sidecar", quota: "4Ki" });
+    await platform.up();
+    controller = await env.startController();
     shop = await env.team("shop");
     asMail = await ctx.clusters.connect({ kubeconfig: await env.kubeconfigOf("mail") });
   });
-  after(async () => {
-    for (const cleanup of cleanups) await cleanup();
-  });
+  after(() => stop?.());
 
   it("gives a team a bucket without a skipped check, and lets it repair a stranded claim", async () => {
     await controller.setBehavior("racing");
     const output = await shop.up();
     await controller.setBehavior("normal");
-    const key = await keyIn("shop");
+    const key = await env.keyIn("shop");
     bucket = key.bucket;
     await s3Client(key).putObject({ Bucket: bucket, Key: "cat", Body: "meow" });
     assert.doesNotMatch(output, /warning|forbidden/i);
@@ -126,12 +86,8 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
   });
 
   it("lets the team find a dead key, and replace it with a new trigger", async () => {
-    const status = () =>
-      runProgram(process.execPath, [join(__dirname, "../../../dist/cli/main.js"), "status"], {
-        cwd: shop.folder,
-        env: { ...shop.environment.env, ...shop.variables },
-      });
-    await garageCall(env.garage, `DeleteKey?id=${(await keyIn("shop")).accessKeyId}`);
+    const status = () => env.command(shop, "status");
+    await garageCall(env.garage, `DeleteKey?id=${(await env.keyIn("shop")).accessKeyId}`);
     const dead = await status();
     await shop.succeed(["config", "set", "trigger", "2"]);
     assert.doesNotMatch(await shop.up(), /deletes the controller's Secret/);
@@ -178,7 +134,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     );
     await controller.setBehavior("normal");
     const [own = assert.fail()] = (await bucketsAtStore()).filter((name) => name !== bucket);
-    await assertDenied({ ...(await keyIn("shop")), bucket: own });
+    await assertDenied({ ...(await env.keyIn("shop")), bucket: own });
 
     await asMail.delete(bucketClaimKind, metadata);
     await until("the deletion", async () => (await asMail.get(bucketClaimKind, metadata)) === undefined);
@@ -242,7 +198,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     await untilGranted(metadata);
     await asShop.patch(bucketAccessKind, metadata, { metadata: { finalizers: [] } });
     await asShop.delete(bucketAccessKind, metadata);
-    const info: unknown = JSON.parse(text(await secret("shop", "kept"), "BucketInfo"));
+    const info: unknown = JSON.parse(text(await env.secret("shop", "kept"), "BucketInfo"));
 
     await shop.destroy();
     assert.deepEqual(await keysAtStore(), [text(info, "spec", "secretS3", "accessKeyID")]);
@@ -260,11 +216,12 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     await env.client.create(bucketClaimKind, claim);
 
     const mail = await env.team("mail");
-    const program = page.blocks("ts").find((block) => block.includes("adopt: true")) ?? assert.fail();
+    const blocks = new Page("docs/application-teams.md").blocks("ts");
+    const program = blocks.find((block) => block.includes("adopt: true")) ?? assert.fail();
     mail.write(`import * as cosi from "pulumi-cosi";\n${program}`);
     await mail.up();
     await assertReadsPhoto("mail", "archive");
-    await assertWorks(await keyIn("mail", "archive"));
+    await assertWorks(await env.keyIn("mail", "archive"));
     await assert.rejects(
       asMail.patch(bucketClaimKind, claim.metadata, { spec: { existingBucketName: "other" } }),
       byPolicy,
@@ -277,5 +234,49 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       async () => (await asMail.get(bucketClaimKind, claim.metadata)) === undefined,
     );
     assert.deepEqual([await bucketsAtStore(), await keysAtStore()], [[bucket], []]);
+  });
+
+  it("shows the platform each team's buckets, and lets it raise the quota of a full one", async () => {
+    const writer = await env.claim("mail", "logs", "limited");
+    const reader = await env.access("mail", "logs-reader", "logs", "read-only");
+    const upload = (key: typeof writer, Key: string) =>
+      s3Client(key).putObject({ Bucket: key.bucket, Key, Body: "x".repeat(3072) });
+    await upload(writer, "first");
+    await assert.rejects(upload(writer, "second"), /quota is reached/);
+
+    const { buckets, accounts, cluster } = await env.inventory(platform);
+    const rows = buckets.map(({ name, status, claims = [], bytes }) => [
+      name,
+      status,
+      claims.map(pathOf),
+      bytes,
+    ]);
+    assert.deepEqual(
+      new Set(rows),
+      new Set([
+        [writer.bucket, "claimed", ["mail/logs"], 3072],
+        [bucket, "unclaimed", [], "meow".length],
+      ]),
+    );
+    assert.deepEqual(
+      accounts
+        .filter(({ status }) => status !== "foreign")
+        .map(({ status, access }) => `${status} ${access && pathOf(access)}`)
+        .sort(),
+      ["claimed mail/logs", "claimed mail/logs-reader"],
+    );
+    assert.equal(cluster?.uid, env.client.clusterUid);
+    const asTeam = await runInventory(["--claims", "--kubeconfig", await env.kubeconfigOf("mail")], {
+      environment: driverEnvironment(env.store),
+    });
+    assert.deepEqual([asTeam.code, asTeam.out], [3, ""]);
+    assert.match(asTeam.err, /list BucketClaim.*403/);
+
+    const list = page.blocks("ts").find((block) => block.startsWith("const buckets")) ?? assert.fail();
+    env.setBucketList(platform, list.replace(/bucket-[\w-]+/, writer.bucket));
+    await platform.up();
+    await upload(writer, "second");
+    await assert.rejects(upload(reader, "third"), { name: "AccessDenied" });
+    assert.equal((await s3Client(reader).listObjectsV2({ Bucket: reader.bucket })).KeyCount, 2);
   });
 });

@@ -3,21 +3,44 @@ import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
 import { join } from "node:path";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
-import { modelName } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
+import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
+import { deploymentKind, secretKind } from "../../../provider/kubernetes/object";
+import {
+  bucketAccessKind,
+  bucketClaimKind,
+  modelName,
+} from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
+import { until } from "../../../tools/load/traffic";
 import { startLocalStore } from "../../../tools/local/store";
 import type { AdminAccess, LocalStore } from "../../../tools/local/store-access";
+import { StandInController } from "../models/controller-mode/stand-in-controller";
+import { runProgram } from "../packaging/installed-package";
 import { programWithTsNode } from "../programs/program";
 import { customResourceDefinitionsProvider } from "../providers";
 import { ctx } from "../run";
 import { Stack } from "../stack";
+import type { InventoryReport } from "../stores/inventory";
+import { startStoreDriver } from "../stores/store-driver";
 import { TokenIssuer } from "../stores/token-issuer";
 
 type Config = Readonly<Record<string, string>>;
 
+/** A new token replaces the driver's Secret. Pulumi deletes it in the foreground, which needs a garbage collector. */
+const withoutGarbageCollector = `require("@pulumi/pulumi").runtime.registerStackTransformation(({ type, props, opts }: any) => {
+  if (type !== "kubernetes:core/v1:Secret") return undefined;
+  const annotations = { "pulumi.com/deletionPropagationPolicy": "background" };
+  return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts };
+});
+`;
+
+const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? assert.fail(path.join("."));
+
 /** Garage and an API server with COSI's CRDs, and the stacks of examples/self-service on them. */
 export class SelfService {
   readonly #stacks: Stack[] = [];
+  #stopController: (() => Promise<void>) | undefined;
 
   private constructor(
     readonly store: LocalStore,
@@ -50,13 +73,107 @@ export class SelfService {
       adminEndpoint: at(this.garage.endpoint),
       ...config,
     });
-    // As in the manual, the token is no argument.
-    execFileSync(stack.environment.pulumi, ["config", "set", "--secret", "adminToken"], {
-      cwd: stack.folder,
-      env: stack.environment.env,
-      input: this.garage.token,
-    });
+    this.setToken(stack, this.garage.token);
     return stack;
+  }
+
+  /** As in the manual, the token is no argument. */
+  setToken({ environment, folder }: Stack, token: string): void {
+    execFileSync(environment.pulumi, ["config", "set", "--secret", "adminToken"], {
+      cwd: folder,
+      env: environment.env,
+      input: token,
+    });
+  }
+
+  /** Replaces the declaration of `buckets` in the platform's bucket-settings.ts. */
+  setBucketList({ folder }: Stack, declaration: string): void {
+    const file = join(folder, "bucket-settings.ts");
+    fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/^const buckets.*?^};\n/ms, declaration));
+  }
+
+  /** No Pod runs here, so the driver is a process with the variables of its container. A second call restarts it. */
+  async startController(): Promise<StandInController> {
+    await this.#stopController?.();
+    const deployment = await this.client.get(deploymentKind, {
+      namespace: "cosi-driver",
+      name: "cosi-driver",
+    });
+    const [container] = listAt(deployment, "spec", "template", "spec", "containers");
+    const variables = listAt(container, "env").map(
+      (each) => [text(each, "name"), text(each, "value")] as const,
+    );
+    const driverVariables = {
+      ...Object.fromEntries(variables.filter(([name]) => name !== "COSI_ENDPOINT")),
+      ...(await this.secret("cosi-driver", text(listAt(container, "envFrom")[0], "secretRef", "name"))),
+    };
+    const driver = await startStoreDriver({ ...this.store, driverVariables });
+    const controller = new StandInController(this.client, driver, undefined);
+    this.#stopController = async () => {
+      await controller.setBehavior("stuck");
+      await driver.stop();
+    };
+    await controller.start(this.api.plane.kubeconfig);
+    return controller;
+  }
+
+  /** Runs `pulumi-cosi` in a stack's folder. */
+  command(stack: Stack, ...args: string[]) {
+    return runProgram(process.execPath, [join(__dirname, "../../../dist/cli/main.js"), ...args], {
+      cwd: stack.folder,
+      env: { ...stack.environment.env, ...stack.variables },
+    });
+  }
+
+  async inventory(platform: Stack): Promise<InventoryReport> {
+    const { code, text: printed } = await this.command(platform, "inventory", "--claims", "--json");
+    assert.equal(code, 0, printed);
+    return JSON.parse(printed) as InventoryReport;
+  }
+
+  async secret(namespace: string, name: string) {
+    return decoded(
+      secretFormat,
+      (await this.client.get(secretKind, { namespace, name })) ?? assert.fail(name),
+    );
+  }
+
+  /** The key in the Secret of an `AppBucket`. */
+  async keyIn(namespace: string, name = "photos") {
+    const data = await this.secret(namespace, name);
+    return {
+      bucket: text(data, "BUCKET_NAME"),
+      endpoint: text(data, "AWS_ENDPOINT_URL_S3"),
+      region: text(data, "AWS_REGION"),
+      accessKeyId: text(data, "AWS_ACCESS_KEY_ID"),
+      secretAccessKey: text(data, "AWS_SECRET_ACCESS_KEY"),
+    };
+  }
+
+  /** Creates a claim and an access of the same name without Pulumi, and returns the key. */
+  async claim(namespace: string, name: string, bucketClassName: string) {
+    const spec = { bucketClassName, protocols: ["S3"] };
+    await this.client.create(bucketClaimKind, { metadata: { namespace, name }, spec });
+    return this.access(namespace, name, name, "read-write");
+  }
+
+  async access(namespace: string, name: string, bucketClaimName: string, bucketAccessClassName: string) {
+    const metadata = { namespace, name };
+    const spec = { bucketClaimName, bucketAccessClassName, credentialsSecretName: name };
+    await this.client.create(bucketAccessKind, { metadata, spec });
+    await until(
+      "a grant",
+      async () =>
+        fieldAt(await this.client.get(bucketAccessKind, metadata), "status", "accessGranted") === true,
+    );
+    const info = fieldAt(JSON.parse(text(await this.secret(namespace, name), "BucketInfo")), "spec");
+    return {
+      bucket: text(info, "bucketName"),
+      endpoint: text(info, "secretS3", "endpoint"),
+      region: text(info, "secretS3", "region"),
+      accessKeyId: text(info, "secretS3", "accessKeyID"),
+      secretAccessKey: text(info, "secretS3", "accessSecretKey"),
+    };
   }
 
   /** A stack whose only credential is a token of the team's ServiceAccount. */
@@ -81,6 +198,7 @@ export class SelfService {
   }
 
   async stop(): Promise<void> {
+    await this.#stopController?.();
     for (const stack of this.#stacks) await stack.remove();
     await Promise.all([this.store.stop(), this.api.plane.stop()]);
   }
@@ -91,7 +209,10 @@ export class SelfService {
       { ...variables, ...programWithTsNode },
     );
     this.#stacks.push(stack);
-    if (!this.runsPods) stack.write(withoutNodes + fs.readFileSync(join(stack.folder, "index.ts"), "utf8"));
+    if (!this.runsPods)
+      stack.write(
+        withoutNodes + withoutGarbageCollector + fs.readFileSync(join(stack.folder, "index.ts"), "utf8"),
+      );
     const values = Object.entries(config).flatMap((entry) => ["--plaintext", entry.join("=")]);
     await stack.succeed(["config", "set-all", ...values]);
     return stack;
