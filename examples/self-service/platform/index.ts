@@ -27,6 +27,10 @@ new cosi.objectstorage.BucketAccessClass("read-only", {
   parameters: { accessMode: "ro" },
 });
 
+const teams = config.requireObject<string[]>("teams");
 const existing = config.getObject<string[]>("existingNamespaces") ?? [];
-for (const team of config.requireObject<string[]>("teams"))
+const unknown = existing.find((name) => !teams.includes(name));
+if (unknown !== undefined)
+  throw new pulumi.RunError(`existingNamespaces has "${unknown}", but teams does not. Correct one of them.`);
+for (const team of teams)
   addTeam(team, existing.includes(team) ? existingNamespace(team) : createNamespace(team));
