@@ -50,7 +50,9 @@ async function requiresRecord(ctx: RunContext, driver: Grant["driver"], bucketId
   if (known?.store === undefined && !servesExtension(ctx, driver)) return false;
   // The run has had no call for the bucket, because `--target` skips it or because another stack has it.
   // Such a run may never learn the stack's name. The Driver's seed shows that an entry is of this stack.
-  const stored = (await ctx.state.readUnconfirmed())?.resourcesOfBucket(bucketId, driver.seed) ?? [];
+  const stored = (await ctx.state.readUnconfirmed())?.resourcesOfBucket(bucketId, driver.seed);
+  // Without the state, nothing shows that the bucket is adopted or confirmed.
+  if (stored === undefined) return true;
   return stored.length === 0 ? known?.ownership !== undefined : stored.some(isUnconfirmed);
 }
 

@@ -147,7 +147,8 @@ for (const name of STORE_NAMES) {
       await assertDenied({ ...app, bucket: "third" });
       await up(program());
       assert.deepEqual(await rights(), []);
-      await stops(program(["second", "ro"]), { targets: ["::app"] });
+      for (const exportFails of [false, true])
+        await stops(program(["second", "ro"]), { targets: ["::app"], exportFails });
       assert.deepEqual(await rights(), []);
       await assertWorks(app);
     });
