@@ -14,6 +14,7 @@ import { CEPH_KMS_KEY } from "../../../tools/local/stores/ceph";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
 import type { FaultProxy } from "../../drivers/s3/support/fault-proxy";
+import { withEnvironment } from "../../support/environment";
 import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, Lifecycle, printed, wire, type Properties } from "../../support/lifecycle";
 import { bucketProvider, driverProvider } from "../../support/providers";
@@ -574,11 +575,15 @@ for (const storeName of STORE_NAMES) {
       assert.equal(await exists(), false);
 
       await administratorOf(store).createBucket(name);
-      const restored = await update(state, someSetting);
-      // A bucket that was created by hand has no ownership record.
+      // A bucket that was created by hand has no ownership record, so an expiry needs a confirmation.
+      if (hasLifecycle) await assert.rejects(update(state, someSetting), errorWith("RecordMissing", name));
+      beginRun();
+      const restored = await withEnvironment({ PULUMI_COSI_ACCEPT_BUCKET: name }, () =>
+        update(state, someSetting),
+      );
       const refreshed = await refresh(restored);
       assert.deepEqual(refreshed.state, restored);
-      assertCode(refreshed.warnings, "RecordMissing", name);
+      assert.doesNotMatch(refreshed.warnings, /RecordMissing/);
       assert.equal(await hasChanges(restored, someSetting), false);
     });
 
