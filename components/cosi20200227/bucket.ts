@@ -10,6 +10,7 @@ import {
   type BucketClassCopy,
 } from "../../provider/models/cosi-2020-02/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
+import { withoutEmptySecrets } from "../../provider/pulumi/derive";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { secretOptionNames } from "../../provider/resources/bucket-access/secret-data";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
@@ -342,7 +343,7 @@ function provision(
       // Set for existing buckets too, which ignore it. The class is unknown while the binding is updated,
       // and a name that depended on it would force a replacement.
       name: backendName(prefix, bucket.uid),
-      existingBucketId: optional(driverInputs.existingBucketId),
+      existingBucketId: withoutEmptySecrets(optional(driverInputs.existingBucketId)),
       bucketIdentifier: optional(driverInputs.bucketIdentifier),
       protocol: protocol.apply(protocolOf),
       parameters: driverInputs.parameters,

@@ -167,6 +167,7 @@ describe("every component, with plain, secret and unknown secret inputs", functi
     }
     const warnings = [
       /: is released and keeps settings\./,
+      /Bucket default\/of-secret-class: is retained with its data/,
       /Bucket (july|bare): was deleted\. .* data are retained/,
     ];
     await run(["destroy", "--yes", "--skip-preview"], warnings);

@@ -148,6 +148,8 @@ unmarked("core", ({ from, text }) => {
   ${declare("cosi20200227.install", "", 'group: "february.cosi.io", sourceSecretNamespace: "stores"')};
   const bucketClass = ${declare("cosi20200227.BucketClass", "february", "driver", "secretRef")};
   ${declare("cosi20200227.Bucket", "february", 'namespace, bucketClass, requestProtocol: "s3"')};
+  const secretClass = new cosi.cosi20200227.BucketClass("secret", { kubeconfig: cluster.kubeconfig, context: cluster.context, driver, supportedProtocols: ["s3"], accessMode: pulumi.secret("rw") }, opts);
+  new cosi.cosi20200227.Bucket("of-secret-class", { ...place, bucketClass: secretClass, requestProtocol: "s3" }, opts);
   ${declare("cosi20200227.BucketClass", "static", 'bucketIdentifier: { bucketName: "archive" }, supportedProtocols: known(["s3"])', "releasePolicy supportedProtocols")};
 }
 {
