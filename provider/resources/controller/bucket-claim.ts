@@ -75,6 +75,13 @@ const model: ControlledKind = {
     isReady: isBucketReady,
     // The class does not count: its policy may have changed since the Bucket was created.
     policies: ({ bucket }) => [observedPolicy(stringAt(bucket, "spec", "deletionPolicy"))],
+    // No claim reuses a bucket by itself: the controller deletes even a static Bucket object along with its claim.
+    moveAdvice: ({ bucketName: name = "", bucketId = name }) => ({
+      retain: `run \`kubectl patch buckets.objectstorage.k8s.io ${name} --type=merge -p '{"spec":{"deletionPolicy":"Retain"}}'\``,
+      reuse:
+        `wait until the old claim is deleted, ask your platform team to create a claim for bucket ${bucketId}, ` +
+        "and adopt that claim (docs/teams.md#give-a-team-retained-data)",
+    }),
   },
   generated: () => [],
   // Deleting a claim without the finalizer leaks its bucket. An adopted claim is never deleted.

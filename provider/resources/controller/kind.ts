@@ -49,6 +49,17 @@ export interface ControlledBucket {
   isReady(bucket: KubernetesObject, claim: KubernetesObject): boolean;
   /** The policies that decide whether the controller deletes the data. */
   policies(observation: Observation): ObservedPolicy[];
+  /** True if the claim with the new inputs gets the bucket that the old claim retains. */
+  isReused?(olds: ControlledOutputs, news: ControlledInputs): boolean;
+  /** How the data of a provisioned claim reaches another namespace or name. */
+  moveAdvice(olds: ControlledOutputs): MoveAdvice;
+}
+
+export interface MoveAdvice {
+  /** How the bucket gets the policy Retain. Completes "ask your platform team to …". */
+  readonly retain: string;
+  /** How to get the retained bucket. Completes "To use the bucket after the move, …". */
+  readonly reuse: string;
 }
 
 /**

@@ -9,6 +9,7 @@ import { processContext } from "../../run/process-context";
 import { observedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
 import { takeoverRisk } from "../../util/takeover-risk";
+import { isAppBucketUrn } from "../../util/type-token";
 import { isUnknown, sameValue } from "../../util/values";
 import { withoutEmptySettings } from "./desired-object";
 import type { ControlledKind, Observation } from "./kind";
@@ -21,8 +22,10 @@ import {
   requireFreeObjectBucket,
   requireOwnObjectBucket,
   requireUnsharedBucket,
+  retainCommand,
   retainIncomplete,
 } from "./object-bucket-conflicts";
+import type { ControlledInputs } from "./state";
 import type { Warnings } from "./warnings";
 
 /** How long to wait for a new key if the ObjectBucket cannot show that the operator has finished. */
@@ -55,6 +58,23 @@ const model: ControlledKind = {
       isBrownfield(source)
         ? ["Retain"]
         : [stringAt(bucket, "spec", "reclaimPolicy"), stringAt(source, "reclaimPolicy")].map(observedPolicy),
+    isReused(olds, news) {
+      if (stringAt(news.spec, "storageClassName") !== olds.spec["storageClassName"]) return false;
+      // Only a claim of a brownfield class can be provisioned without a name.
+      const isNameless = ({ spec }: ControlledInputs) =>
+        (stringAt(spec, "bucketName") ?? stringAt(spec, "generateBucketName")) === null;
+      return stringAt(news.spec, "bucketName") === olds.bucketName || [olds, news].every(isNameless);
+    },
+    moveAdvice({ resource, spec, bucketName = "", objectBucketName: objectBucket = "" }) {
+      const storageClass = `StorageClass ${String(spec["storageClassName"])}`;
+      const isGenerated = !isAppBucketUrn(resource) && stringAt(spec, "generateBucketName") !== null;
+      return {
+        retain: `recreate ${storageClass} with the reclaimPolicy Retain if it has another, and to run \`${retainCommand(objectBucket)}\``,
+        reuse:
+          `keep ${storageClass} and set bucketName: "${bucketName}"${isGenerated ? " instead of generateBucketName" : ""}, ` +
+          "in the same update or a later one (docs/claims-reference.md#move-a-claim)",
+      };
+    },
   },
   source: (claim) => ({ kind: storageClassKind, name: readClaim(claim).storageClassName }),
   generated: ({ metadata: { namespace, name } }) =>

@@ -166,7 +166,7 @@ export function retainIncomplete(objectBucket: string): string {
   );
 }
 
-function retainCommand(objectBucket: string): string {
+export function retainCommand(objectBucket: string): string {
   return `kubectl patch objectbucket ${objectBucket} --type=merge -p '{"spec":{"reclaimPolicy":"Retain"}}'`;
 }
 

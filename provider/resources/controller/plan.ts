@@ -23,7 +23,7 @@ import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/rotation";
 import { warnOfEditedClass } from "./class-drift";
 import { requireReplaceable } from "./creation-checks";
-import { bucketOf, type ControlledKind, type Replacement } from "./kind";
+import { bucketOf, type ControlledKind, type MoveAdvice, type Replacement } from "./kind";
 import { Observer } from "./observe";
 import { accountOf } from "./account";
 import { announceWaitingKeys } from "../../keys/waiting-list";
@@ -93,8 +93,15 @@ export function check(
     const problem = ctx.objectWriters.problemOf({ ...object, kubernetes, resource: given.resource });
     if (problem !== undefined) failures.add("", problem, "DuplicateName");
   }
-  if (olds.name === undefined) model.checkNew?.(inputs, new Warnings(ctx.log, model.kind, inputs));
+  // A claim that takes over its predecessor's bucket risks nothing, unless the class now deletes it.
+  const isKept = inputs.classPolicy !== "Delete" && keepsBucket(model, history.plan?.olds, inputs);
+  if (olds.name === undefined && !isKept) model.checkNew?.(inputs, new Warnings(ctx.log, model.kind, inputs));
   return failures.result(inputs);
+}
+
+/** True if a replaced claim retains its bucket, and the new claim gets that bucket. */
+function keepsBucket(model: ControlledKind, olds: ControlledOutputs | undefined, news: ControlledInputs) {
+  return olds?.deletionPolicy === "Retain" && model.bucket?.isReused?.(olds, news) === true;
 }
 
 /** The state of an access that this run rotates. Its second `check` and its `create` do not receive it. */
@@ -272,24 +279,37 @@ function planClaimReplacement(
   const isProtected = olds.protectData !== false || news.protectData !== false;
   const subject = { stored: { deletionPolicy: olds.deletionPolicy }, byController: true };
   const decision = decideDeletion(gatherFacts(ctx, subject, { isReplaced: isProtected && olds.ready }));
-  if (decision.action === "reject")
-    throw deletionRejected(model, olds, decision.reason, policy, `the change to ${changed.join(", ")}`);
-  if (decision.action === "retain") {
+  const isMove = changed.includes("namespace") || changed.includes("name");
+  const move = isMove ? model.bucket?.moveAdvice(olds) : undefined;
+  if (decision.action === "reject") {
+    const change = `the change to ${changed.join(", ")}`;
+    // The objects of a lost claim are gone, so nobody can change their policy.
+    throw deletionRejected(model, olds, decision.reason, policy, change, olds.lost ? undefined : move);
+  }
+  if (decision.action === "retain" && !keepsBucket(model, olds, news)) {
+    const revert = olds.lost
+      ? ""
+      : " To stay with the old claim, revert the change before you run pulumi up.";
     ctx.log.warn(
       model.kind.kind,
       pathOf(olds),
-      `the replacement retains bucket ${olds.bucketName ?? ""}, but does not copy its data.`,
+      `the replacement retains bucket ${olds.bucketName ?? ""}, but does not copy its data.` +
+        (move === undefined ? "" : `${revert} To use the bucket after the move, ${move.reuse}.`),
     );
   }
 }
 
-/** @param policy The policy that the controller would apply. */
+/**
+ * @param policy The policy that the controller would apply.
+ * @param move Given if the change moves the claim to another namespace or name.
+ */
 export function deletionRejected(
   model: ControlledKind,
   claim: ControlledInputs,
   reason: Extract<DeletionDecision, { action: "reject" }>["reason"],
   policy: ObservedPolicy,
   change: string,
+  move?: MoveAdvice,
 ): CosiError {
   const name = describe(model.kind, claim);
   const found =
@@ -305,7 +325,19 @@ export function deletionRejected(
   return new CosiError(
     "DataProtected",
     `Replacing ${name} would delete its bucket. ${found}. ` +
-      `Revert ${change}, or first apply protectData: false in a separate update.`,
+      `Revert ${change}, or first apply protectData: false in a separate update.` +
+      (move === undefined ? "" : ` ${adviceToTakeData(move, policy)}`),
+  );
+}
+
+function adviceToTakeData({ retain, reuse }: MoveAdvice, policy: ObservedPolicy): string {
+  const rights =
+    policy === "unknown"
+      ? " To read the policy, you also need the ClusterRole in node_modules/pulumi-cosi/rbac/cluster-reader.yaml."
+      : "";
+  return (
+    `To take the data along instead, leave protectData on, and ask your platform team to ${retain}.${rights} ` +
+    `Then run \`pulumi refresh\`, and repeat the update. To use the bucket after the move, ${reuse}.`
   );
 }
 

@@ -1,7 +1,16 @@
 import assert from "node:assert/strict";
-import { bucketAccessClassKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { loadAllYaml } from "@kubernetes/client-node";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
+import {
+  bucketAccessClassKind,
+  bucketClaimKind,
+  bucketKind,
+} from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { s3Client } from "../../../../tools/local/stores/clients";
+import { Page } from "../../../support/docs/page";
 import { assertCode } from "../../../support/errors";
+import { emulateKubectl } from "../../../support/faults/kubectl";
 import {
   startControllerEnvironment,
   type ControllerEnvironment,
@@ -80,6 +89,83 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     await up("succeeded", program);
     assert.deepEqual(await team.objects(), objects);
     assert.ok(await application.hasData(await team.secret()));
+  });
+
+  it("leads from a move under Delete to the data, by a revert and by the platform's steps", async () => {
+    const program = await deploy("gold");
+    const namespace = team.namespaces[1];
+    const steps = "docs/teams.md#give-a-team-retained-data";
+    const error = await up("failed", { ...program, namespace });
+    assertCode(error, "DataProtected", "Revert the change to namespace,", "`pulumi refresh`", steps);
+    await up("succeeded", program);
+    assert.ok(await application.hasData(await team.secret()));
+
+    await emulateKubectl(env.client, [bucketKind], /`(kubectl .+?)`/.exec(error)?.[1] ?? assert.fail(error));
+    assert.equal((await team.run({ command: "refresh", program: [] })).status, "succeeded");
+    const warning = await up("succeeded", { ...program, namespace });
+    assert.ok(
+      warning.includes("revert the change before you run pulumi up") && warning.includes(steps),
+      warning,
+    );
+    assert.ok(!(await application.hasData(await team.secret())));
+
+    const [, bucket = assert.fail(warning)] = /create a claim for bucket (\S+),/.exec(warning) ?? [];
+    const manifest = new Page("docs/teams.md")
+      .blocks("yaml")
+      .find((block) => block.includes("existingBucketID"));
+    const filled = (manifest ?? assert.fail())
+      .replace("bucket-…", bucket)
+      .replaceAll("namespace: mail", `namespace: ${namespace}`);
+    for (const object of loadAllYaml(filled) as KubernetesObject[])
+      await env.client.create(object.kind === "Bucket" ? bucketKind : bucketClaimKind, object);
+    const claim = {
+      mode: "controller",
+      adopt: true,
+      existingBucketName: "mail-archive-1",
+      protocols: ["S3"],
+    };
+    const access = {
+      bucketClaim: { $resource: "claim" },
+      bucketAccessClassName: "keys",
+      credentialsSecretName: "archive-cosi",
+      secretName: "archive",
+      extraKeys: ["aws-environment", "path-style"],
+    };
+    const { status, output } = await team.run({
+      command: "up",
+      program: [
+        { type: "objectstorage.BucketClaim", id: "claim", name: "archive", args: { namespace, ...claim } },
+        { type: "objectstorage.BucketAccess", name: "archive", args: { namespace, ...access } },
+      ],
+    });
+    assert.equal(status, "succeeded", output);
+    assert.ok(await application.hasData(await team.secret()));
+  });
+
+  it("moves an AppBucket of Rook with its data, by the bucketName in the warning", async () => {
+    const stack = await executor.createStack("rook");
+    const [first, second] = team.namespaces;
+    async function deployIn(namespace: string, more = {}) {
+      const args = { namespace, storageClassName: "safe", ...more };
+      const program = [{ type: "AppBucket", name: "photos", args }];
+      const { status, output } = await stack.run({
+        command: "up",
+        program,
+        variables: env.cluster.variables,
+      });
+      assert.equal(status, "succeeded", output);
+      const secret = decoded(secretFormat, await env.cluster.get(secretKind, "photos", namespace));
+      return { output, secret: { ...secret, AWS_REGION: env.store.region } };
+    }
+    await application.write((await deployIn(first)).secret);
+    const moved = await deployIn(second);
+    assert.ok(!(await application.hasData(moved.secret)));
+    const [, bucketName = assert.fail(moved.output)] = /set bucketName: "(\S+)", in/.exec(moved.output) ?? [];
+    assert.ok(await application.hasData((await deployIn(second, { bucketName })).secret));
+
+    const back = await deployIn(first, { bucketName });
+    assert.doesNotMatch(back.output, /does not copy|takes it over/);
+    assert.ok(await application.hasData(back.secret));
   });
 
   it("keeps the claim when its access class is destroyed with its dependents", async () => {

@@ -13,6 +13,7 @@ import {
   storageClassKind,
 } from "../../../../provider/models/objectbucket/kinds";
 import { createProvider } from "../../../../provider/resources/controller/object-bucket-claim";
+import { errorText } from "../../../../provider/util/error-text";
 import { s3Client } from "../../../../tools/local/stores/clients";
 import { assertCode, errorWith } from "../../errors";
 import { failedResource, Lifecycle, wire, type Properties } from "../../lifecycle";
@@ -305,6 +306,77 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       assertWarned(`The controller retains bucket ${String(created["bucketName"])}`);
       await assertDenied(keyOf(state));
       assert.ok(await hasData(created["bucketName"]));
+    });
+
+    describe("when a claim moves", () => {
+      /** Replaces a claim in a new run, in the order of the engine's calls. */
+      async function replace(state: Properties, inputs: Properties): Promise<Properties> {
+        nextRun();
+        const checked = await claims.check(state, inputs);
+        assert.equal((await claims.diff(state, checked.inputs)).deleteBeforeReplace, true);
+        await claims.check({}, inputs);
+        await claims.delete(state);
+        return create(inputs);
+      }
+      const moved = (spec: Properties) => claim(spec, { name: "moved", resource: "Component::logs" });
+      const advisedName = (message: string) =>
+        /set bucketName: "(.+?)" instead of generateBucketName/.exec(message)?.[1] ?? assert.fail(message);
+      async function assertHasData(state: Properties): Promise<void> {
+        assert.ok(await hasData(state["bucketName"]));
+        await assertWorks(keyOf(state));
+      }
+
+      it("says how to take the data along under Delete, and does not warn once the bucket is kept", async () => {
+        const spec = await setClass("Delete");
+        const created = await create(claim(spec));
+        await fill(created["bucketName"]);
+        const error = await replace(created, moved(spec)).then(() => assert.fail(), errorText);
+        assertCode(
+          error,
+          "DataProtected",
+          "Revert the change to name,",
+          `recreate StorageClass ${namespace} with the reclaimPolicy Retain`,
+          `kubectl patch objectbucket ${objectBucket().name} --type=merge -p '{"spec":{"reclaimPolicy":"Retain"}}'`,
+          "`pulumi refresh`",
+        );
+        await setClass("Retain");
+        await setPolicy("Retain");
+        nextRun();
+        const state = await replace(
+          await refresh(created),
+          moved({ ...spec, bucketName: advisedName(error) }),
+        );
+        assert.doesNotMatch(lines.join(), /does not copy|takes it over/);
+        await assertHasData(state);
+      });
+
+      it("says how to get a retained bucket back after the update", async () => {
+        const spec = { storageClassName: "safe" };
+        const created = await create(claim(spec));
+        await fill(created["bucketName"]);
+        const empty = await replace(created, moved(spec));
+        assertWarned("does not copy its data", "revert the change before", "keep StorageClass safe");
+        assert.ok(!(await hasData(empty["bucketName"])));
+        await assertHasData(await replace(empty, moved({ ...spec, bucketName: advisedName(lines.join()) })));
+      });
+
+      it("warns if the same bucketName goes to another class, which may be another store", async () => {
+        const bucketName = `named-${namespace}`;
+        const state = await create(claim({ storageClassName: "safe", bucketName }));
+        nextRun();
+        await claims.diff(state, moved({ bucketName }));
+        assertWarned("does not copy its data", "keep StorageClass safe");
+      });
+
+      it("does not warn if the class names the bucket", async () => {
+        const bucketName = `shared-${namespace}`;
+        await s3Client(env.store).createBucket({ Bucket: bucketName });
+        await fill(bucketName);
+        const spec = await setClass("Delete", { bucketName });
+        const state = await replace(await create(claim({}, { spec })), { ...moved({}), spec });
+        assert.doesNotMatch(lines.join(), /does not copy/);
+        await assertHasData(state);
+      });
     });
 
     it("replaces a claim of a brownfield class, whose bucket is never deleted", async () => {

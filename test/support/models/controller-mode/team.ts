@@ -12,7 +12,13 @@ import { s3Client } from "../../../../tools/local/stores/clients";
 import { Page } from "../../docs/page";
 import { emulateKubectl } from "../../faults/kubectl";
 import type { Secret } from "../../recovery/advice/servers";
-import type { Declaration, Executor, Result, StackExecutor } from "../../sequences/executors/executor";
+import type {
+  Declaration,
+  Executor,
+  Invocation,
+  Result,
+  StackExecutor,
+} from "../../sequences/executors/executor";
 import type { ControllerEnvironment } from "./environment";
 
 /** The arguments of a team's only AppBucket. */
@@ -48,14 +54,14 @@ export class Team {
    * Runs `pulumi up`, for an empty program with `undefined`. The timeout is short, because some mistakes end only with
    * it. So a slow machine can cause one too, and the command is then repeated, as that error advises.
    */
-  async up(program: TeamProgram | undefined, { refresh = false } = {}): Promise<Result> {
+  up(program: TeamProgram | undefined, { refresh = false } = {}): Promise<Result> {
+    return this.run({ command: "up", program: program ? [declarationOf(program)] : [], refresh });
+  }
+
+  /** Runs any command or program, and repeats it after a timeout as {@link up} does. */
+  async run(command: Omit<Invocation, "variables">): Promise<Result> {
     const variables = { ...this.env.cluster.variables, KUBECONFIG: this.kubeconfig };
-    const invocation = {
-      command: "up",
-      program: program ? [declarationOf(program)] : [],
-      variables,
-      refresh,
-    } as const;
+    const invocation = { ...command, variables };
     let earlier = "";
     for (let attempt = 1; ; attempt += 1) {
       const { status, output } = await this.stack.run(invocation);
