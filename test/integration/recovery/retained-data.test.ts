@@ -280,6 +280,8 @@ describe("the way back to retained data after destroy or a move", function () {
       ).replace(" and ", ", ");
       await stack.up(program(`existingDeployment: new Deployment("old", { deploymentClass, ${inputs} })`));
       assert.deepEqual(await stack.ids(), ids);
+      // Clearing the cluster leaves DeploymentRequests, and the tests of a move use the same name.
+      await stack.destroy();
     });
   });
 });
