@@ -51,8 +51,9 @@ const closingSteps = (["staging", "production"] as const).map((stack): Step => (
 /** How each command ended, with the code of its error. */
 export function endings({ runs }: Outcome): string[] {
   return runs.map(({ command, result }) => {
-    const [code = ""] =
-      result.status === "failed" ? (/(?<=error: .*)\[[A-Z]\w+\] /s.exec(result.output) ?? []) : [];
+    // The CLI repeats warnings after an error, and their codes do not say why the command failed.
+    const output = result.output.replaceAll(/^.*\bwarning: .*$/gm, "");
+    const [code = ""] = result.status === "failed" ? (/(?<=error: .*)\[[A-Z]\w+\] /s.exec(output) ?? []) : [];
     return `${command.command} ${result.status} ${code}`.trim();
   });
 }
