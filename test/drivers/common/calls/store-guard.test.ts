@@ -386,3 +386,45 @@ describe("looking for a resource in its store [DATA-011]", () => {
     });
   }
 });
+
+describe("StoreGuard, for a store with a copy that has lost its records", () => {
+  /** Verifies a resource of the store with the ID 1, and returns the rejection and what the store was asked about. */
+  async function verify(id: string, explanation: string | undefined, resource: Partial<ExpectedStore>) {
+    const asked: unknown[] = [];
+    const guard = new StoreGuard({
+      address: "b",
+      principal: "admin",
+      id: () => Promise.resolve(id === "" ? undefined : id),
+      bucket: () => Promise.resolve(undefined),
+      account: () => Promise.resolve(undefined),
+      hasAccount: () => Promise.resolve(false),
+      explainMissingRecords(...names) {
+        asked.push(names);
+        return Promise.resolve(explanation);
+      },
+    });
+    const identity = await guardOfFake({ id: "1" }).identity();
+    const error = await guard.verify({ identity, owner: "us", ...resource }).then(
+      () => undefined,
+      (rejection: unknown) => rejection as WrongStoreError,
+    );
+    return { error, asked };
+  }
+  const access = { bucketId: "shop", accountId: "app" };
+
+  it("explains how to restore them, and lets the user accept the store only afterwards", async () => {
+    const { error } = await verify("2", "copy the comments", access);
+    assert.match(error?.message ?? "", /which has another ID; copy the comments$/);
+    const accepting = { ...access, accepted: error?.override };
+    assert.ok((await verify("2", "copy the comments", accepting)).error instanceof WrongStoreError);
+    assert.equal((await verify("2", undefined, accepting)).error, undefined);
+    assert.match((await verify("2", undefined, access)).error?.message ?? "", /which has another ID$/);
+  });
+
+  it("asks about the account unless the store's ID shows that it issued that account", async () => {
+    assert.deepEqual((await verify("2", undefined, access)).asked, [["shop", "app"]]);
+    assert.deepEqual((await verify("", undefined, access)).asked, [["shop", "app"]]);
+    assert.deepEqual((await verify("1", undefined, access)).asked, [["shop", undefined]]);
+    assert.deepEqual((await verify("2", undefined, {})).asked, []);
+  });
+});
