@@ -16,6 +16,7 @@ import { containsUnknown, isUnknown } from "../../util/values";
 import { isConfirmedNow, isUnconfirmed } from "../bucket/confirmation";
 import { servesExtension } from "../driver/capabilities";
 import { gainsRightsOn } from "../gained-rights";
+import { accessLifecycle } from "../model-registry";
 import { storeOf } from "../store/operation-guard";
 import { askStore } from "../store/store-presence";
 import { accessGuard } from "./access-guard";
@@ -199,11 +200,20 @@ async function lacksRecord(
     owners: { owners: ownership?.owners ?? [], buckets: [], account: false },
     ownersAreComplete: true,
   };
-  await askStore(ctx, { ...access, driver, bucketId }, scope, "bucket").catch((error: unknown) => {
-    // A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created.
-    if (driver.contract !== "cosi-2020-07") throw error;
+  await askStore(ctx, { ...access, driver, bucketId }, scope, "bucket").catch(async (error: unknown) => {
+    // The driver asks with its own keys, which may not see a bucket that a class's keys have created.
+    if (!(await usesKeysOfClass(ctx, access))) throw error;
   });
   return scope.record === "none";
+}
+
+/** A class of cosi-2020-07 can bring its own store keys. */
+async function usesKeysOfClass(
+  ctx: RunContext,
+  { objects, parameters = {} }: CheckedInputs,
+): Promise<boolean> {
+  const secrets = objects && (await accessLifecycle(ctx, objects).driverSecrets(parameters));
+  return Object.keys(secrets ?? {}).length > 0;
 }
 
 /** True if the store shows that the key still opens all its buckets as it was granted. */

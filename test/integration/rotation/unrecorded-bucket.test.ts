@@ -18,6 +18,14 @@ describe("components whose bucket has lost its record, on MinIO and an API serve
     await store().seed(Bucket);
   }
 
+  async function withUnreadableTags(run: () => Promise<string>): Promise<string> {
+    const proxy = store().proxy ?? assert.fail();
+    const answer = proxy.answer.bind(proxy);
+    const denied = { status: 403, headers: {}, body: "<Error><Code>AccessDenied</Code></Error>" };
+    proxy.answer = (request) => (request.url.includes("tagging") ? Promise.resolve(denied) : answer(request));
+    return run().finally(() => (proxy.answer = answer));
+  }
+
   /** What the key in a Secret can do. */
   async function rights(secret: string, bucket = "photos"): Promise<string> {
     const data = (await secrets()).get(`${namespace}/${secret}`) ?? assert.fail(`No Secret ${secret}`);
@@ -170,6 +178,7 @@ describe("components whose bucket has lost its record, on MinIO and an API serve
     await loseRecord(bucket);
     await up(program("ro"));
     await assertStops(program("rw"));
+    assertCode(await withUnreadableTags(() => failingUp(program("rw"))), "DriverCallFailed");
     assert.equal(await rights("app", bucket), "read");
     await up(program("ro"), confirmed(bucket));
     await up(program("rw"));
