@@ -159,11 +159,11 @@ export class StandInController {
 
   #reconcile(kind: KubernetesKind, { metadata }: KubernetesObject, retryMs = 100): Promise<void> {
     const step = async () => {
-      // A step that is in progress ignores `setBehavior`.
+      if (this.#behavior === "slow") await pause(300);
+      const object = this.#behavior === "stuck" ? undefined : await this.client.get(kind, metadata);
+      // The behavior is read after the object, so an edit that follows `setBehavior` never meets the earlier behavior.
       const behavior = this.#behavior;
-      if (behavior === "slow") await pause(300);
-      const object = behavior === "stuck" ? undefined : await this.client.get(kind, metadata);
-      if (object === undefined || object.metadata.uid !== metadata.uid) return;
+      if (object === undefined || object.metadata.uid !== metadata.uid || behavior === "stuck") return;
       const isDeleted = object.metadata.deletionTimestamp !== undefined;
       if (kind === bucketClaimKind)
         await (isDeleted ? this.#deleteClaim(object) : this.#provision(object, behavior));
