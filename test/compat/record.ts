@@ -64,7 +64,8 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     });
     await sandbox.stack.up({ UPDATE: "1" });
     await sandbox.store.s3.deleteObject(object);
-    await sandbox.stack.up();
+    await sandbox.store.s3.deleteBucketTagging({ Bucket: "confirmed" });
+    await sandbox.stack.up({ PULUMI_COSI_ACCEPT_BUCKET: "confirmed" });
     fixtures.write("apps", await recordStack(release, sandbox));
   },
 

@@ -1,6 +1,6 @@
 // The App components with a driver, and the Deployments that use them.
 // Update 0 moves two buckets from another store, and update 1 creates the rest. The last update replaces keys and a
-// bucket, renames a Secret, restores a login, and removes a retained bucket.
+// bucket, renames a Secret, restores a login, removes a retained bucket, and confirms a bucket that has lost its record.
 const { env } = require("node:process");
 const k8s = require("@pulumi/kubernetes");
 const cosi = require("pulumi-cosi");
@@ -223,6 +223,11 @@ function replacedBucket() {
   new cosi.Bucket("replaced", { driver, parameters: isFirstUpdate ? {} : { emptyOnDelete: "true" } });
 }
 
+function confirmedBucket() {
+  const bucket = new cosi.Bucket("confirmed", { driver, name: "confirmed" });
+  if (!isFirstUpdate) new cosi.BucketAccess("confirmed", { bucket });
+}
+
 // The login returns with another mode, and so with another lineage, which takes the first one's role.
 function restoredLogin() {
   const database = new cosi.AppDatabase("stock", { ...app, driver: postgres });
@@ -249,4 +254,5 @@ if (env.UPDATE !== "0") {
   adoptedSecret();
   notifications();
   replacedBucket();
+  confirmedBucket();
 }
