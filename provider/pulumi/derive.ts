@@ -103,17 +103,6 @@ function mapOutputs<Input>(
   return copy(input) as Input;
 }
 
-/**
- * Makes a list unknown as a whole while one of `parts` is. If such a part turns out to be secret, Pulumi marks the whole
- * list as secret, and a saved plan that has the list's entries would reject that.
- */
-export function unknownAlongWith(parts: readonly unknown[], list: readonly unknown[]): pulumi.Input<unknown> {
-  if (parts.every((part) => typeof part !== "object")) return list;
-  return resolveInput(parts).then(({ value }) =>
-    value === undefined ? derive([list], ([all]) => all) : list,
-  );
-}
-
 function noMarks(): Marks {
   return { isKnown: true, isSecret: false, resources: new Set() };
 }

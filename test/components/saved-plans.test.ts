@@ -4,7 +4,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { isUnknown } from "@pulumi/pulumi/output";
 import * as cosi from "../../index";
-import { fieldAt } from "../../provider/kubernetes/fields";
+import { fieldAt, listAt } from "../../provider/kubernetes/fields";
 import { unknownOutput } from "../../provider/pulumi/derive";
 import { holdsSecret } from "../../provider/util/values";
 import { only, run, type Registered } from "./objectstorage/mocks";
@@ -28,17 +28,18 @@ describe("the inputs that a saved plan compares", () => {
     assert.ok(isUnknown(fieldAt(inputs, "bucketClass", "secretParameters")));
   });
 
-  it("have no entries in a list whose unknown mode could make all of it secret", async () => {
-    const listWith = async (accessMode: () => pulumi.Output<"ro">) => {
-      const program = () => {
-        const driver = new cosi.Driver("store", { endpoint });
-        const additionalBuckets = [{ bucket: new cosi.Bucket("b", { driver }), accessMode: accessMode() }];
-        new cosi.BucketAccess("app", { bucket: new cosi.Bucket("a", { driver }), additionalBuckets });
-      };
-      return only(await run(program, { preview: true }), "BucketAccess").inputs["additionalBuckets"];
+  // The list decides whether the key is replaced and whether its Pods restart, and the policy pack counts its entries.
+  it("name the additional buckets of an access even if a mode is unknown", async () => {
+    const program = () => {
+      const driver = new cosi.Driver("store", { endpoint });
+      const additionalBuckets = [{ bucket: new cosi.Bucket("b", { driver }), accessMode: pending<"ro">() }];
+      new cosi.BucketAccess("app", { bucket: new cosi.Bucket("a", { driver }), additionalBuckets });
     };
-    assert.ok(isUnknown(await listWith(pending)));
-    assert.match(JSON.stringify(await listWith(() => pulumi.output("ro" as const))), /"accessMode":"ro"/);
+    const { inputs } = only(await run(program, { preview: true }), "BucketAccess");
+    const entries = listAt(inputs, "additionalBuckets");
+    assert.equal(entries.length, 1);
+    assert.equal(typeof fieldAt(entries[0], "bucketName"), "string");
+    assert.ok(isUnknown(fieldAt(entries[0], "accessMode")));
   });
 
   it("are not secret merely because the claim has a secret annotation", async () => {

@@ -9,7 +9,6 @@ import type {
 import type { CredentialProtocol, Credentials } from "../../contracts/credentials/credentials";
 import { bundledDriverName } from "../../contracts/driver-name";
 import type { Driver } from "../driver/driver";
-import { unknownAlongWith } from "../../pulumi/derive";
 import { accessReplacementOrder, rejectDeletedWith, ignoringInputs } from "../../pulumi/resource-options";
 import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resource";
 import { existingAccountInputs, isSecretInput } from "../../pulumi/secret-input";
@@ -347,12 +346,7 @@ export class BucketAccess extends DynamicResource {
       bucketId: bucket.bucketId,
       bucketInfo: bucket.bucketInfo,
       bucketRecord: bucketRecordInput(bucket, driver),
-      ...(additionalBuckets && {
-        additionalBuckets: unknownAlongWith(
-          additionalBuckets.map(({ accessMode }) => accessMode),
-          additionalBuckets,
-        ),
-      }),
+      ...(additionalBuckets === undefined ? {} : { additionalBuckets }),
       secretParameters: isSecretInput(args.parameters),
       nameIsSecret: isSecretInput(args.name),
       logicalName: name,

@@ -43,6 +43,8 @@ const subjects = '[{ kind: "Group", name: from(text) }]';
 const endpoint = "from(`https://${text}.example.com`)";
 const seconds = "from(120, 150)";
 const policy = 'from("Retain", "Delete")';
+/** Never secret, because a saved plan cannot foresee that Pulumi marks the whole list. See docs/ci-reference.md. */
+const additionalMode = 'derived(VALUES === "2" ? "ro" : "rw")';
 
 /**
  * The inputs that change in place, each with an expression for `program.ts`. A qualified name takes precedence.
@@ -81,8 +83,8 @@ const inPlace: Readonly<Record<string, string>> = {
   bucketNamePrefix: 'from("shop", "store")',
   settings: "from({ versioning: true, tags: { team: text } })",
   additionalConfig: 'from({ maxSize: "1G" }, { maxSize: "2G" })',
-  additionalBuckets: '[{ bucket: adopted, accessMode: from("rw", "ro") }]',
-  additionalBucketClaims: '[{ bucketClaim: otherClaim, accessMode: from("rw", "ro") }]',
+  additionalBuckets: `[{ bucket: adopted, accessMode: ${additionalMode} }]`,
+  additionalBucketClaims: `[{ bucketClaim: otherClaim, accessMode: ${additionalMode} }]`,
   timeoutSeconds: seconds,
   deleteTimeoutSeconds: seconds,
   readyTimeoutSeconds: seconds,
