@@ -19,6 +19,13 @@ const { withLocalStorage } = load("@pulumi/pulumi/runtime/state") as {
 };
 const { waitForRPCs } = load("@pulumi/pulumi/runtime/settings") as { waitForRPCs: () => Promise<void> };
 
+// The SDK captures a stack trace for every promise and resource, which takes most of a program's time. Its wrapper also
+// delays each promise by two turns, and so does this one, so that resources are registered in the same order.
+Object.assign(load("@pulumi/pulumi/runtime/debuggable") as object, {
+  debuggablePromise: (promise: Promise<unknown>) => promise.then().then(),
+});
+Object.assign(load("@pulumi/pulumi/runtime/stackTrace") as object, { getStackTrace: () => [] });
+
 /** A resource as the program declares it. */
 export interface Goal {
   readonly urn: string;
