@@ -3,7 +3,9 @@ import { load } from "js-yaml";
 import type { Terminal } from "../../../cli/command";
 import { runCommandLine } from "../../../cli/commands";
 import type { AccessStatus } from "../../../cli/status/report";
+import { driverEnvironment, DriverProcesses } from "../../../provider/driver/process/supervised-driver";
 import { stringAt } from "../../../provider/kubernetes/fields";
+import { canonical } from "../../../provider/util/values";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type AccessKey } from "../../../tools/local/stores/administrator";
 import { adminClient } from "../../../tools/local/stores/clients";
@@ -32,6 +34,28 @@ export async function runStatusOn(
     interrupt: new AbortController().signal,
   };
   return { code: await runCommandLine(["status", "--state", "-", ...args], terminal), ...printed };
+}
+
+/**
+ * Keeps each driver that {@link runStatus} starts until the end of the suite, because starting it costs more than the
+ * checks. A later command gets that driver only if it would start one with the same arguments and variables.
+ */
+export function useLongLivedStatusDrivers(): void {
+  const { prototype } = DriverProcesses;
+  const start = Reflect.get(prototype, "start");
+  const byShell = new Map<string, DriverProcesses>();
+  before(() => {
+    prototype.start = (...args) => {
+      const shell = canonical(driverEnvironment({}));
+      const processes = byShell.get(shell) ?? new DriverProcesses();
+      byShell.set(shell, processes);
+      return start.apply(processes, args);
+    };
+  });
+  after(async () => {
+    prototype.start = start;
+    await Promise.all([...byShell.values()].map((processes) => processes.stopAll()));
+  });
 }
 
 export function accessesIn({ out }: { readonly out: string }): AccessStatus[] {
