@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { until } from "../../../tools/load/traffic";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { accessesIn, runStatus } from "../../support/cli/status";
+import { accessesIn, runStatus, useLongLivedStatusDrivers } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { assertCode } from "../../support/errors";
 import { app, claim, key, useAdoptedKeyStack } from "../../support/apps/adopted-key-stack";
@@ -22,6 +22,7 @@ describe("a key that another provider issues and deletes [DATA-015]", function (
     assertOutlivesPod,
     assertRevertible,
   } = useAdoptedKeyStack();
+  useLongLivedStatusDrivers();
 
   for (const [title, before, after] of [
     [

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
-import { accessesIn, rowOf, runStatus } from "../../support/cli/status";
+import { accessesIn, rowOf, runStatus, useLongLivedStatusDrivers } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("pulumi-cosi status of buckets and entries, on MinIO and an API server with a simulated engine", () => {
   const { driver, store, cluster, state, up, otherStack } = useSimulatedStack("minio");
+  useLongLivedStatusDrivers();
   const namespace = "staging";
   const photos = (args: object = { bucketName: "photos" }) => [
     { type: "AppBucket", name: "photos", args: { driver, namespace, ...args } },

@@ -5,12 +5,13 @@ import { customEntriesAnnotation } from "../../../provider/kubernetes/keyless-en
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { adminClient } from "../../../tools/local/stores/clients";
 import { CertificateAuthority } from "../../support/certificate-authority";
-import { accessesIn, runStatus } from "../../support/cli/status";
+import { accessesIn, runStatus, useLongLivedStatusDrivers } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("the Pods that lack the current key, in status and in an update [DATA-015]", function () {
   const { driver, store, cluster, secrets, state, up } = useSimulatedStack("minio");
+  useLongLivedStatusDrivers();
   const core = "/api/v1/namespaces/staging";
   const send = (...request: [method: string, path: string, body?: object]) =>
     cluster().issuer.send(...request);

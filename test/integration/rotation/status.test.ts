@@ -19,14 +19,17 @@ import {
   readOnlyAdministrator,
   rowOf,
   runStatus,
+  useLongLivedStatusDrivers,
 } from "../../support/cli/status";
 import { readFile } from "../../support/docs/page";
 import { withEnvironment } from "../../support/environment";
+import { untilInEffect } from "../../support/faults/policy-propagation";
 import { useSimulatedStack } from "../../support/simulated-stack";
 import { addExtras, followStep, joinMinioGroup, removeRecord } from "../../support/stores/account-extras";
 
 describe("pulumi-cosi status, on MinIO and an API server with a simulated engine", function () {
   const { driver, store, cluster, secrets, state, backUp, up } = useSimulatedStack("minio");
+  useLongLivedStatusDrivers();
   const photos = (args: object = {}) => [
     {
       type: "AppBucket",
@@ -87,6 +90,7 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
       roleRef: { kind: "Role", name: "pulumi-cosi-status" },
       subjects: [{ kind: "ServiceAccount", namespace: "staging", name: "reader" }],
     });
+    await untilInEffect("the Role", async () => (await status(variables)).code !== 3);
     const result = await status(variables);
     await send("DELETE", `${cronJobs}/dump`);
     assert.deepEqual([result.code, result.err], [0, ""], result.out);
@@ -170,7 +174,7 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     const file = path.join(path.dirname(cluster().issuer.plane.kubeconfig), "state.json");
     fs.writeFileSync(file, JSON.stringify({ deployment: { resources: await state() } }));
     const cli = path.join(__dirname, "../../../dist/cli/main.js");
-    const env = { ...store().variables, ...cluster().variables };
+    const env = { ...store().variables, ...cluster().variables, NODE_OPTIONS: process.env["NODE_OPTIONS"] };
     const { stdout } = await promisify(execFile)(process.execPath, [cli, "status", "--state", file], { env });
     assert.match(stdout, /\nphotos .* ok\n\n1 access: 1 ok\.\n$/);
   });

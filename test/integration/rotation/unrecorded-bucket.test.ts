@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { s3Client } from "../../../tools/local/stores/clients";
-import { rowOf, runStatus } from "../../support/cli/status";
+import { rowOf, runStatus, useLongLivedStatusDrivers } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
 import { assertCode } from "../../support/errors";
 import type { Declaration } from "../../support/sequences/executors/executor";
@@ -8,6 +8,7 @@ import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("components whose bucket has lost its record, on MinIO and an API server with a simulated engine [DATA-018]", () => {
   const { driver, store, cluster, secrets, state, up, failingUp } = useSimulatedStack("minio");
+  useLongLivedStatusDrivers();
   const namespace = "staging";
   const confirmed = (bucket = "photos") => ({
     variables: { ...store().variables, ...cluster().variables, PULUMI_COSI_ACCEPT_BUCKET: bucket },
