@@ -1,11 +1,12 @@
 import assert from "node:assert/strict";
 import { assertCode } from "../../support/errors";
+import { useMemoryStack } from "../../support/memory-stack";
 import { seedObjects } from "../../support/sequences/stores/test-store";
-import { useSimulatedStack } from "../../support/simulated-stack";
 
-describe("renames and the exported state, with a simulated engine [DATA-016]", function () {
+// exported-state.test.ts has a rename with the CLI, and recovery/error-advice.test.ts has reverts on real servers.
+describe("renames and the exported state, with a simulated engine and fake servers [DATA-016]", function () {
   this.timeout(180_000);
-  const { driver, store, up, failingUp } = useSimulatedStack("minio");
+  const { driver, store, up, failingUp } = useMemoryStack();
   const unreadable = { exportFails: true };
   const purged = { deletionPolicy: "Delete", settings: { emptyOnDelete: true } };
   const aliasOption = (names: string[]) => ({ aliases: names.map((name) => ({ name })) });

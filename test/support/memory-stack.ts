@@ -1,0 +1,46 @@
+import assert from "node:assert/strict";
+import type { Declaration, Executor, Invocation, StackExecutor } from "./sequences/executors/executor";
+import { simulatedExecutor } from "./sequences/executors/simulated";
+import { FakeApiServer } from "./sequences/memory/fake-api-server";
+import { MemoryStore } from "./sequences/memory/memory-store";
+import { wireInMemory } from "./sequences/memory/wiring";
+
+/** Like `useSimulatedStack`, with the fakes of MinIO and of the API server. It starts no process. */
+export function useMemoryStack() {
+  const cluster = new FakeApiServer();
+  let store: MemoryStore, executor: Executor, stack: StackExecutor, disconnect: () => void;
+  before(async () => {
+    store = await MemoryStore.start("minio");
+    executor = await simulatedExecutor({ sharesDrivers: false });
+  });
+  beforeEach(async () => {
+    await Promise.all([store.clear(), cluster.clear()]);
+    stack = await executor.createStack("staging");
+    disconnect = wireInMemory([store], cluster, undefined);
+  });
+  afterEach(() => {
+    disconnect();
+  });
+  after(() => executor.stop());
+
+  const driver = { type: "Driver", name: "driver", args: { command: ["cosi-driver-s3"] } };
+  const update =
+    (expected: "succeeded" | "failed") =>
+    async (program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<string> => {
+      const { variables } = store;
+      const { status, output } = await stack.run({
+        command: "up",
+        program: [driver, ...program],
+        variables,
+        ...options,
+      });
+      assert.equal(status, expected, output);
+      return output;
+    };
+  return {
+    driver: { $resource: driver.name },
+    store: () => store,
+    up: update("succeeded"),
+    failingUp: update("failed"),
+  };
+}
