@@ -3,6 +3,7 @@ import { directFetch } from "../../../tools/local/direct-fetch";
 import { AppStack } from "../../support/recovery/advice/app-stack";
 import { bucket, database, request, type Kind, type Server } from "../../support/recovery/advice/servers";
 import { assertCode } from "../../support/errors";
+import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { TestCluster } from "../../support/sequences/stores/test-cluster";
@@ -35,7 +36,9 @@ describe("following an error's advice, with a simulated engine", function () {
   }
 
   before(async () => {
-    cluster = await startCluster();
+    const loan = await borrowCluster();
+    ({ cluster } = loan);
+    stops.unshift(loan.release);
     executor = await simulatedExecutor();
     stops.unshift(() => executor.stop());
   });

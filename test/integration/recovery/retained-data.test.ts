@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
+import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import { AppStack } from "../../support/recovery/advice/app-stack";
 import {
   bucketClaim,
@@ -13,7 +14,7 @@ import { advised, ScriptStack } from "../../support/recovery/advice/script-stack
 import { bucket, database, type Kind, type Server } from "../../support/recovery/advice/servers";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
-import { TestCluster } from "../../support/sequences/stores/test-cluster";
+import type { TestCluster } from "../../support/sequences/stores/test-cluster";
 import { runInventory } from "../../support/stores/inventory";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
@@ -25,8 +26,9 @@ describe("the way back to retained data after destroy or a move", function () {
   let executor: Executor, cluster: TestCluster, server: Server;
 
   before(async () => {
-    cluster = await TestCluster.start();
-    stops.unshift(() => cluster.issuer.plane.stop());
+    const loan = await borrowCluster();
+    ({ cluster } = loan);
+    stops.unshift(loan.release);
     executor = await simulatedExecutor();
     stops.unshift(() => executor.stop());
   });

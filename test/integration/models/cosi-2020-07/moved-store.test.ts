@@ -8,9 +8,10 @@ import {
 } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
 import { startFaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { assertCode } from "../../../support/errors";
+import { borrowCluster } from "../../../support/kubernetes/borrowed-cluster";
 import type { Declaration, Executor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
-import { TestCluster } from "../../../support/sequences/stores/test-cluster";
+import type { TestCluster } from "../../../support/sequences/stores/test-cluster";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 
 describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]", function () {
@@ -21,8 +22,9 @@ describe("a delete in a store that has moved (proposal of 2020-07-08) [DATA-011]
   before(async function () {
     servers.push((home = await startStoreOrSkip(this, "minio")));
     servers.push((other = await startStoreOrSkip(this, "minio")));
-    cluster = await TestCluster.start();
-    servers.unshift((executor = await simulatedExecutor()), cluster.issuer.plane);
+    const loan = await borrowCluster();
+    ({ cluster } = loan);
+    servers.unshift((executor = await simulatedExecutor()), { stop: loan.release });
   });
   after(async () => {
     for (const server of servers) await server.stop();
