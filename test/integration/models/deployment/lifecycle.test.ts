@@ -4,8 +4,9 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
-import { DeploymentWorkflow, kinds } from "../../../support/models/deployment/workflow";
-import type { Stack } from "../../../support/stack";
+import { DeploymentWorkflow, kinds, type ClassOptions } from "../../../support/models/deployment/workflow";
+import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 
 const requestsAndAccess = `
 const orders = new DeploymentRequest("orders", { namespace, deploymentClass: gold });
@@ -14,10 +15,10 @@ new DeploymentAccess("orders-rw", {
 });
 `;
 
-describe("the lifecycle of a deployment and its access, on a real API server without a controller", function () {
+describe("the lifecycle of a deployment and its access, on a real API server with a simulated engine", function () {
   this.timeout(600_000);
   let flow: DeploymentWorkflow;
-  let stack: Stack;
+  let executor: Executor, stack: StackExecutor;
   let requestUid: string;
   let accessUid: string;
   /** Replaces the identifiers in object and call names with readable labels. */
@@ -25,15 +26,28 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
 
   const first = { parameters: { tier: "1" }, accessParameters: { mode: "rw" } };
 
+  async function run(classes: ClassOptions, body = requestsAndAccess, options: Partial<Invocation> = {}) {
+    const source =
+      flow.programHead(classes).replace(/import \* as cosi from (.*);/, "const cosi = require($1);") + body;
+    const { status, output } = await stack.run({
+      command: "up",
+      program: [{ type: "Script", name: "program", args: { source } }],
+      variables: { KUBECONFIG: flow.kubeconfigPath },
+      ...options,
+    });
+    assert.equal(status, "succeeded", output);
+  }
+
   before(async () => {
     flow = await DeploymentWorkflow.start();
-    stack = await flow.stack(flow.programHead(first) + requestsAndAccess);
-    await stack.up();
+    executor = await simulatedExecutor();
+    stack = await executor.createStack(flow.namespace);
+    await run(first);
     requestUid = (await get(kinds.deploymentRequest, "orders")).metadata.uid ?? "";
     accessUid = (await get(kinds.deploymentAccess, "orders-rw")).metadata.uid ?? "";
     say = (text) => text.replaceAll(requestUid, "<request>").replaceAll(accessUid, "<access>");
   });
-  after(() => flow.stop());
+  after(() => Promise.all([flow.stop(), executor.stop()]));
 
   async function get(kind: KubernetesKind, name: string): Promise<KubernetesObject> {
     const found = await flow.cluster.client.get(kind, { namespace: flow.namespace, name });
@@ -88,16 +102,18 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
     ]);
   });
 
-  it("is unaffected by edits to its classes, and has an empty preview afterwards [DEP-092]", async () => {
+  it("is unaffected by edits to its classes, and the next update has no steps [DEP-092]", async () => {
     await flow.restart();
     const edited = {
       parameters: { tier: "2" },
       accessParameters: { mode: "ro" },
       deletionPolicy: "Retain" as const,
     };
-    stack.write(flow.programHead(edited) + requestsAndAccess);
-    await stack.up();
-    await stack.succeed(["preview", "--expect-no-changes"]);
+    await run(edited);
+    const unchanged = await stack.state();
+    // The fault would fail the first create, update or delete.
+    await run(edited, requestsAndAccess, { stepFault: { at: 1 } });
+    assert.deepEqual(await stack.state(), unchanged);
     assert.deepEqual(flow.driver.fake.calls, []);
     assert.deepEqual(await texts(), []);
   });
@@ -108,8 +124,7 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
       `"orders-login",`,
       `"orders-login", rotation: { trigger: "now" },`,
     );
-    stack.write(flow.programHead(first) + rotated);
-    await stack.up();
+    await run(first, rotated);
     assert.deepEqual(flow.driver.rpcs(), ["grant", "revoke"]);
     const after = await get(secretKind, "orders-login");
     assert.equal(after.metadata.uid, before.metadata.uid);
@@ -119,7 +134,7 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
 
   it("deletes in order around Revoke and Delete in one destroy, passing the create and grant contexts [DEP-093] [DEP-033]", async () => {
     await flow.restart();
-    await stack.destroy();
+    await run(first, "", { command: "destroy" });
     const { revoke, delete: deletes } = flow.driver.requests();
     assert.deepEqual(
       deletes.map(({ bucketId, deleteContext }) => [say(bucketId), Object.fromEntries(deleteContext)]),
