@@ -156,6 +156,15 @@ export function describeMoves(model: ClaimModel, setting: Setting): void {
         await stack.up(program(from, `${retaining}, ${named}`));
         await assertKeepsData(program(to, `${retaining}, ${named}`));
       });
+
+      it("is rejected in the same way for a new name, before any step [OBC-077]", async () => {
+        await stack.up(program(from, deleting));
+        assert.match(
+          // The fault would fail the first create, update or delete with another error.
+          await stack.fails(program(from, `${deleting}, name: "renamed"`), { stepFault: { at: 1 } }),
+          /\[DataProtected\].* because of name,.*reclaimPolicy Delete.*reclaimPolicy .*"Retain".*pulumi up/,
+        );
+      });
     }
 
     if (model === bucketClaim) {
