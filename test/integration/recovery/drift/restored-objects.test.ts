@@ -69,18 +69,7 @@ for (const api of modelWorlds) {
     });
 
     for (const object of objects) {
-      it(`${object.kind.kind}: destroy completes and is not blocked by the package's finalizers`, async () => {
-        const fixture = await world.createStack();
-        assertSucceeded(await fixture.stack.up());
-        const { client } = await cluster();
-        const reference = referenceOf(api, fixture, object);
-        await restoreFromBackup(client, object.kind, reference);
-        assertSucceeded(await fixture.stack.destroy());
-        await world.assertNothingLeft(fixture);
-        assert.equal(await client.get(object.kind, reference), undefined);
-      });
-
-      it(`${object.kind.kind}: destroy stops before the RPC if a policy denies the deletion`, async () => {
+      it(`${object.kind.kind}: destroy stops before the RPC if a policy denies the deletion, and then completes despite the package's finalizers`, async () => {
         const fixture = await world.createStack();
         assertSucceeded(await fixture.stack.up());
         const { client } = await cluster();
@@ -98,6 +87,7 @@ for (const api of modelWorlds) {
         }
         assertSucceeded(await fixture.stack.destroy());
         await world.assertNothingLeft(fixture);
+        assert.equal(await client.get(object.kind, reference), undefined);
       });
     }
 
