@@ -83,7 +83,8 @@ describe("the CI templates", () => {
       linkCli(folder);
       github = new FakeGitHub(parent.path);
       fs.writeFileSync(path.join(github.folder, "pulumi"), fakePulumi, { mode: 0o755 });
-      env = { PATH: [github.folder, process.env["PATH"]].join(path.delimiter) };
+      const { PATH, NODE_OPTIONS = "" } = process.env;
+      env = { PATH: [github.folder, PATH].join(path.delimiter), NODE_OPTIONS };
     });
     after(() => parent.remove());
 
