@@ -135,7 +135,7 @@ function isTriggered({ replacementTrigger }: Entry, request: RegisterResourceReq
 }
 
 /** A reviver for an export with `--show-secrets`. */
-function withSecretWrappers(_key: string, value: unknown): unknown {
+export function withSecretWrappers(_key: string, value: unknown): unknown {
   return isRecord(value) && runtime.specialSigKey in value && typeof value["plaintext"] === "string"
     ? secretOutput(JSON.parse(value["plaintext"], withSecretWrappers))
     : value;

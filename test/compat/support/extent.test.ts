@@ -2,22 +2,31 @@ import assert from "node:assert/strict";
 import { extentOf } from "./extent";
 import { Fixtures } from "./fixtures";
 
-describe("the stacks that test:integration runs with the CLI", () => {
-  it("are those of the newest release, two of 0.4.0, one each of 0.5.0 and 0.6.0, and the oldest complete and plugin stacks", () => {
-    const releases = ["0.1.0", "0.2.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"].map(
-      (version) => new Fixtures(version),
+describe("the stacks that test:integration runs on real servers", () => {
+  const newest = Fixtures.all().at(-1) ?? assert.fail();
+
+  it("include every stack of the newest release, with a refresh, a destroy and an update", () => {
+    for (const name of newest.stacks()) {
+      const { steps } = extentOf(newest.version, name);
+      for (const step of ["refresh", "destroy", "update"] as const) assert.ok(steps.includes(step), name);
+    }
+  });
+
+  it("include these stacks of older releases, also after a later release", () => {
+    const older = Fixtures.all().flatMap((fixtures) =>
+      fixtures.stacks().flatMap((name) => {
+        const { steps, engine } = extentOf(fixtures.version, name, "99.0.0");
+        return steps.length === 0 ? [] : `${fixtures.version} ${name}: ${steps.join(", ")} (${engine})`;
+      }),
     );
-    const names = ["complete", "apps", "controller", "plugin", "garage"] as const;
-    assert.deepEqual(
-      releases.map(({ version }) => names.map((name) => extentOf(version, name, releases)).join(" ")),
-      [
-        "destroy none none none none",
-        "none none none preview none",
-        "none changes destroy none none",
-        "none destroy none none none",
-        "none destroy none none none",
-        "whole whole whole whole changes",
-      ],
-    );
+    assert.deepEqual(older, [
+      "0.1.0 complete: destroy (cli)",
+      "0.2.0 plugin: preview (cli)",
+      "0.4.0 controller: destroy (simulated)",
+      "0.4.0 apps: refresh, destroy, update (simulated)",
+      "0.5.0 apps: destroy (simulated)",
+      "0.6.0 apps: destroy (simulated)",
+      "0.9.0 apps: preview, destroy (cli)",
+    ]);
   });
 });

@@ -1,24 +1,47 @@
 import { Fixtures, type StackName } from "./fixtures";
 
-/**
- * Which of a stack's steps run with the CLI: none, only the preview, only the destroy, all but the previews, or all.
- * previews.test.ts previews every stack in process.
- */
-export type Extent = "none" | "preview" | "destroy" | "changes" | "whole";
+/** What runs for a stack on real servers. In addition, previews.test.ts previews every stack in process. */
+export interface Extent {
+  /**
+   * - `preview` uses the CLI.
+   * - `refresh` uses the CLI, and includes `status`. The preview that follows it runs in process.
+   * - `second preview` runs that preview, and the one after an update, with the CLI instead.
+   * - `destroy` and `update` each start from the recorded state, on {@link engine}.
+   */
+  readonly steps: readonly ("preview" | "refresh" | "second preview" | "destroy" | "update")[];
+  /** The simulated engine cannot run the plugin's resources. */
+  readonly engine: "cli" | "simulated";
+}
 
-/** How far `test:integration` runs a stack. `test:full` runs the stacks that it neither refreshes nor updates. */
-export function extentOf(version: string, name: StackName, releases = Fixtures.all()): Extent {
-  // The engine plans the same steps for each store, so MinIO's stack stands for these two.
-  if (version === releases.at(-1)?.version) return name === "garage" || name === "ceph" ? "changes" : "whole";
-  // They hold the first format of waiting keys.
-  if (version === "0.4.0" && name === "apps") return "changes";
-  if (version === "0.4.0" && name === "controller") return "destroy";
-  // Its adopted Secret has no digests, and its accounts have no lineage.
-  if (version === "0.5.0" && name === "apps") return "destroy";
-  // Its adopted Secret does not say when the user's own key was replaced.
-  if (version === "0.6.0" && name === "apps") return "destroy";
-  if (version !== releases.find((fixtures) => fixtures.has(name))?.version) return "none";
-  if (name === "complete") return "destroy";
+/** What `test:full` runs for each stack that `test:integration` does not refresh. */
+export const everyStep: Extent = {
+  steps: ["preview", "refresh", "second preview", "destroy", "update"],
+  engine: "cli",
+};
+
+const changes = ["refresh", "destroy", "update"] as const;
+
+/** The stacks of earlier releases that have a format of their own, or that users upgrade from. */
+const olderStacks: Readonly<Record<string, Extent>> = {
+  "0.1.0 complete": { steps: ["destroy"], engine: "cli" },
   // Only the engine chooses the plugin for a state that names an older version.
-  return name === "plugin" ? "preview" : "none";
+  "0.2.0 plugin": { steps: ["preview"], engine: "cli" },
+  // These two hold the first format of waiting keys.
+  "0.4.0 apps": { steps: changes, engine: "simulated" },
+  "0.4.0 controller": { steps: ["destroy"], engine: "simulated" },
+  // Its adopted Secret has no digests, and its accounts have no lineage.
+  "0.5.0 apps": { steps: ["destroy"], engine: "simulated" },
+  // Its adopted Secret does not say when the user's own key was replaced.
+  "0.6.0 apps": { steps: ["destroy"], engine: "simulated" },
+  // Users upgrade from this release.
+  "0.9.0 apps": { steps: ["preview", "destroy"], engine: "cli" },
+};
+
+/** How far `test:integration` runs a stack. */
+export function extentOf(version: string, name: StackName, newest = Fixtures.all().at(-1)?.version): Extent {
+  if (version !== newest) return olderStacks[`${version} ${name}`] ?? { steps: [], engine: "cli" };
+  // These have only dynamic resources, and the apps stack takes the same types through the CLI.
+  if (name === "minio" || name === "garage" || name === "ceph")
+    return { steps: changes, engine: "simulated" };
+  return { steps: ["preview", ...changes], engine: name === "controller" ? "simulated" : "cli" };
 }

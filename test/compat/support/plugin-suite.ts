@@ -1,29 +1,33 @@
 import assert from "node:assert/strict";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
+import { previewInProcess } from "../in-process/preview";
 import { withoutNewAnchors } from "./anchors";
 import { changedInputs } from "./changed-inputs";
 import { Checkout } from "./checkout";
-import { extentOf } from "./extent";
+import { everyStep, extentOf, type Extent } from "./extent";
 import { Fixtures } from "./fixtures";
 import { Sandbox } from "./sandbox";
 import { sharedCluster } from "./shared-cluster";
 import { storedValues } from "./stack-suite";
 
-const releases = Fixtures.all().filter((fixtures) => fixtures.has("plugin"));
-const isWhole = ({ version }: Fixtures) => extentOf(version, "plugin") === "whole";
+const stacks = Fixtures.all()
+  .filter((fixtures) => fixtures.has("plugin"))
+  .map((fixtures) => ({ fixtures, extent: extentOf(fixtures.version, "plugin") }));
 
 /** Declares the tests of `test:integration` for the plugin's stacks. */
 export function describePluginStacks(): void {
-  for (const fixtures of releases)
-    if (extentOf(fixtures.version, "plugin") !== "none") describePluginStack(fixtures, isWhole(fixtures));
+  for (const { fixtures, extent } of stacks)
+    if (extent.steps.length > 0) describePluginStack(fixtures, extent);
 }
 
 /** Declares the whole test for the stacks that {@link describePluginStacks} does not run whole. */
 export function describeOtherPluginStacks(): void {
-  for (const fixtures of releases) if (!isWhole(fixtures)) describePluginStack(fixtures, true);
+  for (const { fixtures, extent } of stacks)
+    if (!extent.steps.includes("update")) describePluginStack(fixtures, everyStep);
 }
 
-function describePluginStack(fixtures: Fixtures, whole: boolean): void {
+function describePluginStack(fixtures: Fixtures, { steps }: Extent): void {
+  const whole = steps.includes("update");
   const title = whole
     ? "moves to the current version with the same buckets, keys and cluster objects"
     : "previews no change to its resources";
@@ -59,9 +63,12 @@ function describePluginStack(fixtures: Fixtures, whole: boolean): void {
           recorded,
         );
         await sandbox.refresh();
-        if (!fixtures.isBefore("0.8.0"))
-          assert.deepEqual(changedInputs(state, await sandbox.exportState()), []);
-        assert.deepEqual(await sandbox.preview(), []);
+        const refreshed = await sandbox.exportState();
+        if (!fixtures.isBefore("0.8.0")) assert.deepEqual(changedInputs(state, refreshed), []);
+        const secondPreview = steps.includes("second preview")
+          ? sandbox.preview()
+          : previewInProcess(sandbox.withState(fixture, refreshed));
+        assert.deepEqual(await secondPreview, []);
         await sandbox.stack.destroy();
         assert.deepEqual(await sandbox.inventory(), fixture.expected.afterDestroy);
       } finally {

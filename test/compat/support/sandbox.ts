@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { isRecord } from "../../../provider/util/values";
@@ -43,17 +44,21 @@ type SharedCluster = (issuesTokens: boolean) => Promise<Cluster>;
 /** A stack that uses one checkout's package, plugin and drivers. Its servers are private, unless it borrows a cluster. */
 export class Sandbox {
   private constructor(
-    private readonly program: string,
+    readonly program: string,
     readonly stack: Stack,
     readonly cluster: Cluster,
     readonly store: ObjectStore,
-    readonly databases: DatabaseServer,
+    private readonly databaseServer: DatabaseServer | undefined,
     private readonly kubelet: FakeKubelet | undefined,
     private readonly ownsCluster: boolean,
   ) {}
 
   readonly #startedAt = new Date();
   #stopController: (() => Promise<void>) | undefined;
+
+  get databases(): DatabaseServer {
+    return this.databaseServer ?? assert.fail("This sandbox has no database server.");
+  }
 
   /**
    * If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. If a Driver has a
@@ -64,6 +69,7 @@ export class Sandbox {
     program: string,
     storeName?: StoreName,
     shared?: SharedCluster,
+    hasDatabases = true,
   ): Promise<Sandbox> {
     const hasRoles = program.includes("env.TOKEN_ISSUER");
     const cluster = await (shared?.(hasRoles) ?? Cluster.start(hasRoles));
@@ -72,16 +78,19 @@ export class Sandbox {
       if (shared === undefined) await cluster.stop();
       throw error;
     });
-    const databases = await DatabaseServer.start(/clientCertificate = `([^`]+)`/.exec(program)?.[1]);
-    const kubelet = program.includes("service: {")
-      ? await startServices(cluster, store, databases)
+    const databases = hasDatabases
+      ? await DatabaseServer.start(/clientCertificate = `([^`]+)`/.exec(program)?.[1])
       : undefined;
+    const kubelet =
+      databases !== undefined && program.includes("service: {")
+        ? await startServices(cluster, store, databases)
+        : undefined;
     const stack = await Stack.create(
       { source: "" },
       {
         ...store.environment,
         ...store.programEnvironment,
-        ...databases.environment,
+        ...databases?.environment,
         ...quickProgram,
         KUBECONFIG: cluster.plane.kubeconfig,
         PULUMI_CONFIG_PASSPHRASE: "compatibility-test",
@@ -109,11 +118,13 @@ export class Sandbox {
     snapshot: StackSnapshot,
     shared?: SharedCluster,
   ): Promise<Sandbox> {
-    const sandbox = await Sandbox.start(checkout, snapshot.program, snapshot.store.name, shared);
+    const { program, store, databases } = snapshot;
+    const hasDatabases = databases.length > 0 || program.includes("postgres");
+    const sandbox = await Sandbox.start(checkout, program, store.name, shared, hasDatabases);
     await Promise.all([
       sandbox.cluster.restore(snapshot.cluster),
-      sandbox.store.restore(snapshot.store, keysIn(snapshot.state)),
-      sandbox.databases.restore(snapshot.databases),
+      sandbox.store.restore(store, keysIn(snapshot.state)),
+      sandbox.databaseServer?.restore(databases),
       sandbox.importState(sandbox.stateOf(snapshot)),
     ]);
     if (snapshot.hasController) await sandbox.startController();
@@ -124,7 +135,7 @@ export class Sandbox {
   stateOf(snapshot: StackSnapshot): State {
     const { store, databaseIdentity } = snapshot;
     const state = withOverlapsSince(snapshot.state, this.#startedAt);
-    const own = { ...this.store.identity, ...this.databases.identity };
+    const own = { ...this.store.identity, ...this.databaseServer?.identity };
     const recorded = Object.entries({ ...store.identity, ...databaseIdentity });
     const current = new Map(recorded.map(([key, text]) => [text, own[key]]));
     if (current.size === 0) return state;
@@ -135,7 +146,7 @@ export class Sandbox {
   /** The snapshot with a state that this sandbox has written, which names this sandbox's servers. */
   withState(snapshot: StackSnapshot, state: State): StackSnapshot {
     const store = { ...snapshot.store, identity: this.store.identity };
-    return { ...snapshot, state, store, databaseIdentity: this.databases.identity };
+    return { ...snapshot, state, store, databaseIdentity: this.databaseServer?.identity ?? {} };
   }
 
   /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */
@@ -192,14 +203,19 @@ export class Sandbox {
     return [
       ...Object.keys(await this.cluster.capture()).sort(),
       ...(await this.store.inventory()),
-      ...(await this.databases.inventory()),
+      ...((await this.databaseServer?.inventory()) ?? []),
     ];
+  }
+
+  /** Lists the PostgreSQL roles that can log in. */
+  async logins(): Promise<string[]> {
+    return (await this.databaseServer?.contents.logins()) ?? [];
   }
 
   async stop(): Promise<void> {
     await this.#stopController?.();
     await this.kubelet?.stop();
-    await Promise.all([this.stack.remove(), this.store.stop(), this.databases.stop()]);
+    await Promise.all([this.stack.remove(), this.store.stop(), this.databaseServer?.stop()]);
     if (this.ownsCluster) await this.cluster.stop();
   }
 }

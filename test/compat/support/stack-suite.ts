@@ -8,21 +8,23 @@ import { previewInProcess } from "../in-process/preview";
 import { withoutNewAnchors } from "./anchors";
 import { changedInputs } from "./changed-inputs";
 import { Checkout } from "./checkout";
-import { extentOf, type Extent } from "./extent";
+import { engines } from "./engines";
+import { everyStep, extentOf, type Extent } from "./extent";
 import { Fixtures, type StackName } from "./fixtures";
 import { Sandbox, type State } from "./sandbox";
 import { sharedCluster } from "./shared-cluster";
 import { waitingKeys, waitingKeysIn, withOverlapsSince } from "./waiting-keys";
 
-/** The file in ../integration that runs each stack. Files of similar length spread the work over the workers. */
+/** The file in ../integration that runs each stack. Each file starts an API server, so the small stacks share one. */
 const files = {
   complete: "complete",
-  controller: "controller",
   apps: "apps",
-  minio: "stores",
-  garage: "stores",
-  ceph: "stores",
-  interrupted: "interrupted",
+  minio: "smaller-stacks",
+  garage: "smaller-stacks",
+  ceph: "smaller-stacks",
+  interrupted: "smaller-stacks",
+  // It comes last, because a stopped stand-in controller still watches the API server.
+  controller: "smaller-stacks",
 } as const satisfies Record<Exclude<StackName, "plugin">, string>;
 
 /** The recorded stacks. Those of one name are neighbours, because they can share an API server. */
@@ -35,23 +37,29 @@ const stacks = (Object.keys(files) as (keyof typeof files)[]).flatMap((name) =>
 /** Declares the tests of `test:integration` for one file's stacks. */
 export function describeStacks(file: (typeof files)[keyof typeof files]): void {
   for (const { fixtures, name, extent } of stacks)
-    if (files[name] === file && extent !== "none") describeStack(fixtures, name, extent);
+    if (files[name] === file && extent.steps.length > 0) describeStack(fixtures, name, extent);
 }
 
 /** Declares all tests for the stacks that {@link describeStacks} does not refresh. */
 export function describeOtherStacks(): void {
   for (const { fixtures, name, extent } of stacks)
-    if (extent !== "whole" && extent !== "changes") describeStack(fixtures, name, "whole");
+    if (!extent.steps.includes("refresh")) describeStack(fixtures, name, everyStep);
 }
 
 /** Runs the current build against a stack that a release recorded. */
-function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): void {
+function describeStack(fixtures: Fixtures, name: StackName, { steps, engine }: Extent): void {
   describe(`the ${name} stack of release ${fixtures.version}`, function () {
     this.timeout(300_000);
     const fixture = fixtures.read(name);
     const { expected } = fixture;
     const restore = () => Sandbox.restore(Checkout.current, fixture, sharedCluster);
     let sandbox: Sandbox;
+
+    const run = engines[engine];
+    const secondPreview = (state: State) =>
+      steps.includes("second preview")
+        ? sandbox.preview()
+        : previewInProcess(sandbox.withState(fixture, state));
 
     let stop = () => Promise.resolve();
 
@@ -61,7 +69,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
     });
     after(() => stop());
 
-    if (extent === "whole") {
+    if (steps.includes("preview")) {
       it(
         name === "interrupted" ? "plans only the unfinished steps" : "has an empty preview [DATA-010]",
         async () => {
@@ -70,7 +78,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
       );
     }
 
-    if (extent !== "destroy" && name !== "interrupted") {
+    if (steps.includes("refresh") && name !== "interrupted") {
       it("has the keys, Secrets, buckets and rights that status expects, and no check fails", async () => {
         const { environment, folder: cwd, variables } = sandbox.stack;
         const PATH = [path.dirname(environment.pulumi), environment.env["PATH"]].join(path.delimiter);
@@ -94,7 +102,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
       });
     }
 
-    if (extent !== "destroy") {
+    if (steps.includes("refresh")) {
       it("refreshes without losing a stored value, exposing a secret, changing an input or finding drift", async () => {
         const objects = await sandbox.cluster.capture();
         await sandbox.refresh();
@@ -108,26 +116,25 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
           [],
         );
         assert.deepEqual(await sandbox.cluster.capture(), objects);
-        const steps = await (extent === "whole"
-          ? sandbox.preview()
-          : previewInProcess(sandbox.withState(fixture, state)));
-        assert.deepEqual(withoutNewAnchors(fixtures, steps), expected.previewAfterRefresh);
+        assert.deepEqual(
+          withoutNewAnchors(fixtures, await secondPreview(state)),
+          expected.previewAfterRefresh,
+        );
       });
     }
 
+    if (!steps.includes("destroy")) return;
+
     it("is destroyed without an update, and retains exactly what the release retains", async () => {
-      // The refresh has changed the state.
-      if (extent !== "destroy") await sandbox.importState(sandbox.stateOf(fixture));
-      await sandbox.stack.destroy();
+      assert.deepEqual(await run(sandbox, sandbox.stateOf(fixture), "destroy"), []);
       const inventory = await sandbox.inventory();
       assert.deepEqual(
         fixtures.isBefore("0.4.0") ? inventory.map(withoutRelease) : inventory,
         expected.afterDestroy,
       );
-      assert.deepEqual((await sandbox.stack.state()).resources, []);
     });
 
-    if (extent === "destroy") return;
+    if (!steps.includes("update")) return;
 
     const waiting = waitingKeys(fixture.state);
     if (waiting.length > 0) {
@@ -135,12 +142,10 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
         await sandbox.stop();
         sandbox = await restore();
         const twoDaysAgo = new Date(Date.now() - 48 * 3_600_000);
-        await sandbox.importState(withOverlapsSince(sandbox.stateOf(fixture), twoDaysAgo));
-        const { contents } = sandbox.databases;
-        const formerLogins = await contents.logins();
-        await sandbox.stack.up();
+        const formerLogins = await sandbox.logins();
+        const resources = await run(sandbox, withOverlapsSince(sandbox.stateOf(fixture), twoDaysAgo), "up");
         // A role that cannot log in keeps the name of a revoked login, so that its dumps restore.
-        const logins = await contents.logins();
+        const logins = await sandbox.logins();
         const remaining = accountsIn(await sandbox.inventory()).filter(
           (account) => logins.includes(account) || !formerLogins.includes(account),
         );
@@ -150,7 +155,10 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
             .sort(),
           waiting.map(({ accountId }) => accountId).sort(),
         );
-        assert.deepEqual(waitingKeys(await sandbox.exportState()), []);
+        assert.deepEqual(
+          resources.flatMap(({ outputs }) => waitingKeysIn(outputs)),
+          [],
+        );
       });
     }
 
@@ -160,7 +168,7 @@ function describeStack(fixtures: Fixtures, name: StackName, extent: Extent): voi
         sandbox = await restore();
         await sandbox.stack.up();
         assert.deepEqual(await sandbox.inventory(), expected.afterUp);
-        assert.deepEqual(await sandbox.preview(), []);
+        assert.deepEqual(await secondPreview(await sandbox.exportState()), []);
       });
     }
   });

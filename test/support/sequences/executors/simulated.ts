@@ -41,8 +41,12 @@ const storeVariables = [
  * in a Pod, because starting one takes longer than most runs.
  *
  * @param sharesDrivers False starts the drivers for each run, as the CLI does.
+ * @param initialState The state that each new stack starts with.
  */
-export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<Executor> {
+export async function simulatedExecutor({
+  sharesDrivers = true,
+  initialState = [] as Entry[],
+} = {}): Promise<Executor> {
   const folder = await createRunFolder("sequences");
   /** By the store in the shell's variables, which a driver inherits. */
   const drivers = new Map<string, supervised.DriverProcesses>();
@@ -125,7 +129,7 @@ export async function simulatedExecutor({ sharesDrivers = true } = {}): Promise<
   }
 
   function createStack(name: string): Promise<StackExecutor> {
-    const stack = { name, state: [] as Entry[] };
+    const stack = { name, state: initialState };
     return Promise.resolve({
       run: (invocation) =>
         untilKillPoint(folder.path, invocation.killAfter, (variables, killed) =>

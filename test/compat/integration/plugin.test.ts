@@ -1,3 +1,0 @@
-import { describePluginStacks } from "../support/plugin-suite";
-
-describePluginStacks();

@@ -1,3 +1,0 @@
-import { describeStacks } from "../support/stack-suite";
-
-describeStacks("stores");
