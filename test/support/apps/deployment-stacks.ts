@@ -6,8 +6,11 @@ import { withoutNodes } from "../../../tools/demo/without-nodes";
 import { startLocalStore } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
+import { precompile } from "../../../tools/setup/preload/precompiled-program.cjs";
 import { Cluster } from "../kubernetes/cluster";
 import { quickProgram } from "../programs/program";
+import type { Invocation } from "../sequences/executors/executor";
+import { simulatedExecutor } from "../sequences/executors/simulated";
 import { Stack } from "../stack";
 import { inventory } from "../stores/probes";
 
@@ -37,7 +40,7 @@ export const appBucket = (args: string) =>
 
 export const upFails = (stack: Stack) => stack.fail(["up", "--yes", "--skip-preview"]);
 
-/** Gives a suite a store and an API server for stacks that run {@link program} with the Pulumi CLI. */
+/** Gives a suite a store and an API server for stacks that run {@link program} with the Pulumi CLI or the simulated engine. */
 export function useDeploymentStacks() {
   const cleanup: (() => unknown)[] = [];
   let cluster: Cluster;
@@ -64,6 +67,25 @@ export function useDeploymentStacks() {
     return stack;
   }
 
+  /** Its commands return their warnings and errors. Each `up` starts with a preview. */
+  async function createSimulatedStack() {
+    const executor = await simulatedExecutor();
+    cleanup.unshift(() => executor.stop());
+    const stack = await executor.createStack("simulated");
+    const variables = { ...cluster.variables, ...driverEnvironment(store) };
+    async function run(command: Invocation["command"], source: string, expected: string): Promise<string> {
+      const script = { type: "Script", name: "program", args: { source: precompile(source) } };
+      const { status, output } = await stack.run({ command, program: [script], variables });
+      assert.equal(status, expected, output);
+      return output;
+    }
+    return {
+      up: (source: string) => run("up", source, "succeeded"),
+      failingUp: (source: string) => run("up", source, "failed"),
+      destroy: () => run("destroy", "", "succeeded"),
+    };
+  }
+
   async function observe() {
     const data = decoded(secretFormat, await cluster.get(secretKind, "photos", "shop"));
     const read = (variable: string) => data[variable] ?? assert.fail(`the Secret has no ${variable}`);
@@ -80,5 +102,5 @@ export function useDeploymentStacks() {
 
   const contents = () => inventory(administratorOf(store));
 
-  return { createStack, observe, contents, cluster: () => cluster, store: () => store };
+  return { createStack, createSimulatedStack, observe, contents, cluster: () => cluster, store: () => store };
 }

@@ -5,43 +5,32 @@ import { appBucket, program, upFails, useDeploymentStacks } from "../../../suppo
 import type { Stack } from "../../../support/stack";
 import { assertDenied, assertWorks } from "../../../support/stores/probes";
 
-describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function () {
+describe("edits under a Deployment [DATA-015]", function () {
   this.timeout(600_000);
-  const { createStack, observe, contents, cluster } = useDeploymentStacks();
+  const { createStack, createSimulatedStack, observe, contents, cluster } = useDeploymentStacks();
+  type Observed = Awaited<ReturnType<typeof observe>>;
+  const deleting = 'deletionPolicy: "Delete", protectData: false';
+  const original = `${deleting}, bucketName: "first"`;
 
-  describe("of an AppBucket", () => {
-    const deleting = 'deletionPolicy: "Delete", protectData: false';
-    const original = `${deleting}, bucketName: "first"`;
+  /** @returns The Deployment and its new key. */
+  async function assertRolledOut(before: Observed): Promise<Observed> {
+    const now = await observe();
+    assert.equal(now.uid, before.uid);
+    assert.notDeepEqual(now.template, before.template);
+    await assertWorks(now.key);
+    await assertDenied({ ...before.key, bucket: now.key.bucket });
+    return now;
+  }
+
+  describe("of an AppBucket, with the Pulumi CLI", () => {
     let stack: Stack;
-    let running: Awaited<ReturnType<typeof observe>>;
+    let running: Observed;
 
     before(async () => {
       stack = await createStack();
       stack.write(program(appBucket(original)));
       await stack.up();
       running = await observe();
-    });
-
-    async function assertRolledOut(): Promise<void> {
-      const now = await observe();
-      assert.equal(now.uid, running.uid);
-      assert.notDeepEqual(now.template, running.template);
-      await assertWorks(now.key);
-      await assertDenied({ ...running.key, bucket: now.key.bucket });
-      running = now;
-    }
-
-    it("keeps the running key through a failed rollout of new rights and a failed revert", async () => {
-      const { users } = await contents();
-      for (const args of [`${original}, prefix: "a/", allowDelete: false`, original]) {
-        stack.write(program(appBucket(args), -1));
-        assert.match(await upFails(stack), /replicas/);
-        await assertWorks(running.key);
-      }
-      stack.write(program(appBucket(original)));
-      await stack.up();
-      await assertRolledOut();
-      assert.equal((await contents()).users.length, users.length);
     });
 
     it("moves to a new bucket, and deletes the old one only after the rollout", async () => {
@@ -52,7 +41,7 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
       await assertWorks(running.key);
       stack.write(program(renamed));
       await stack.up();
-      await assertRolledOut();
+      running = await assertRolledOut(running);
       assert.deepEqual((await contents()).buckets, [...others, "second"].sort());
     });
 
@@ -89,7 +78,7 @@ describe("edits under a Deployment, with the Pulumi CLI [DATA-015]", function ()
     });
   });
 
-  it("fails one update for podAnnotations that another stack deploys, and then keeps a waiting key", async () => {
+  it("fails one update for podAnnotations that another stack deploys, and then keeps a waiting key, with the Pulumi CLI", async () => {
     const stack = await createStack();
     const declare = (accessMode: string) => {
       stack.write(`import * as cosi from "pulumi-cosi";
@@ -129,6 +118,20 @@ new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessM
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
+  it("keeps the running key through a failed rollout of new rights and a failed revert", async () => {
+    const stack = await createSimulatedStack();
+    await stack.up(program(appBucket(original)));
+    const [running, { users }] = [await observe(), await contents()];
+    for (const args of [`${original}, prefix: "a/", allowDelete: false`, original]) {
+      assert.match(await stack.failingUp(program(appBucket(args), -1)), /replicas/);
+      await assertWorks(running.key);
+    }
+    await stack.up(program(appBucket(original)));
+    await assertRolledOut(running);
+    assert.equal((await contents()).users.length, users.length);
+    await stack.destroy();
+  });
+
   it("changes the class of a rotating access, announces the gap, and revokes a waiting key too", async () => {
     const claimed = (className: string, trigger: number) =>
       program(`
@@ -144,17 +147,16 @@ const { secretName, checksum } = new BucketAccess("photos", {
   rotation: { trigger: ${trigger}, overlapHours: 1 },
 });
 const [envFrom, annotations] = [[{ secretRef: { name: secretName } }], { checksum: checksum.apply(String) }];`);
-    const stack = await createStack();
+    const stack = await createSimulatedStack();
     const keys = [];
     for (const trigger of [1, 2]) {
-      stack.write(claimed("a", trigger));
-      await stack.up();
+      await stack.up(claimed("a", trigger));
       keys.push((await observe()).key);
     }
     for (const key of keys) await assertWorks(key);
-    stack.write(claimed("b", 2));
-    assert.match(await stack.succeed(["preview"]), /AccessInterrupted/);
-    await stack.up();
+    // The preview announces the gap, and the update repeats that.
+    const output = await stack.up(claimed("b", 2));
+    assert.equal(output.match(/\[AccessInterrupted]/g)?.length, 2, output);
     await assertWorks((await observe()).key);
     for (const key of keys) await assertDenied(key);
     await stack.destroy();
