@@ -1,11 +1,9 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { driverEnvironment } from "../../../../tools/local/store-access";
+import { startLocalStore } from "../../../../tools/local/store";
+import { driverEnvironment, type LocalStore } from "../../../../tools/local/store-access";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
-import {
-  startControllerEnvironment,
-  type ControllerEnvironment,
-} from "../../../support/models/controller-mode/environment";
+import { Cluster } from "../../../support/kubernetes/cluster";
 import { errors } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
 import { assertCode } from "../../../support/errors";
@@ -22,21 +20,25 @@ export const photos = new cosi.AppBucket("photos", { namespace: "shop", driver }
 describe("the first run of a program with an AppBucket", function () {
   this.timeout(600_000);
   const up = ["up", "--yes", "--skip-preview"];
-  let env: ControllerEnvironment;
+  let store: LocalStore;
+  let cluster: Cluster;
   let stack: Stack;
   let empty: unknown;
 
-  const storeContents = () => inventory(administratorOf(env.store));
+  const storeContents = () => inventory(administratorOf(store));
 
   before(async () => {
-    env = await startControllerEnvironment();
-    const variables = { ...env.cluster.variables, ...driverEnvironment(env.store), ...quickProgram };
+    [store, cluster] = await Promise.all([
+      startLocalStore("seaweedfs"),
+      Cluster.start({ controllerManager: false }),
+    ]);
+    const variables = { ...cluster.variables, ...driverEnvironment(store), ...quickProgram };
     stack = await Stack.create({ source: program }, variables);
     empty = await storeContents();
   });
   after(async () => {
     await stack.remove();
-    await env.stop();
+    await Promise.all([store.stop(), cluster.stop()]);
   });
 
   it("previews without a kubeconfig, and then fails before it creates anything in the store", async () => {
@@ -61,7 +63,7 @@ export const bucket = new cosi.Bucket("logs", { driver, parameters: undefined })
 export const access = new cosi.BucketAccess("logs", { bucket });
 `);
     await stack.succeed(up);
-    await env.cluster.get(secretKind, "photos", "shop");
+    await cluster.get(secretKind, "photos", "shop");
     const preview = await stack.succeed(["preview", "--diff", "--expect-no-changes"]);
     assert.doesNotMatch(preview, /unknown|^\s*[-+~] /m);
   });

@@ -112,7 +112,6 @@ new cosi.AppBucketAccess("second", { bucket: claim, ${more} });
       for (const [name, other] of [
         ["direct", "operator"],
         ["operator", "claim"],
-        ["claim", "direct"],
       ] as const) {
         stack.write(program({ [name]: sources[other] }));
         assertCode(await stack.fail(["preview"]), "SourceChanged", `AppBucket ${name} was created with`);

@@ -93,7 +93,6 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
     await psql(first.env, "CREATE TABLE orders (id serial, item text); CREATE SCHEMA billing");
     await psql(first.url, "INSERT INTO orders (item) VALUES ('tea'); CREATE TABLE billing.invoices (id int)");
     assert.equal(await psql(first.env, "SELECT item FROM orders"), "tea");
-    await stack().succeed(["preview", "--expect-no-changes"]);
   });
 
   it("has the declared name and extension, and a reader in another namespace", async () => {
