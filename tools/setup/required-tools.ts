@@ -66,7 +66,7 @@ export const nodeTools: readonly Requirement[] = ["kube-scheduler", "kubelet", "
 /** The clients of the application suite that only `test:full` runs. */
 const fullSuiteClients: readonly Requirement[] = ["python-clients", "s5cmd", "litestream", "tofu", "duckdb"];
 
-const postgresTools: readonly Requirement[] = ["pgbouncer", "postgres-15", "postgres-pgvector"];
+const postgresTools: readonly Requirement[] = ["pgbouncer", "postgres-pgvector"];
 
 /** Most integration tests use these, so a run without them would say little. Each has an official release. */
 const essentialTools: readonly Requirement[] = [
@@ -98,6 +98,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     "rclone",
     "restic",
     "psql",
+    "postgres-15",
     "python3",
     "moto",
   ];

@@ -1,12 +1,10 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { readStringMap } from "../../../../provider/util/values";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
+import { copyInstallation } from "../../../../tools/local/postgres-installation";
 import { createRunFolder } from "../../../../tools/local/run-folder";
-import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { Page } from "../../../support/docs/page";
 import { PostgresContents, query, queryAs } from "../../../support/drivers/postgres-query";
 import { assertCode } from "../../../support/errors";
@@ -48,15 +46,13 @@ describe("a database that is imported into a newer PostgreSQL server without its
   }
 
   before(async function () {
-    tools = dirname((await skipIfUnavailable(this, "psql", provideTool("psql"))).path);
-    // pg_dump reads no newer server, so the old server is the one that is installed with it.
-    const version = Number(/\d+/.exec(execFileSync(join(tools, "pg_dump"), ["--version"]).toString())?.[0]);
-    const installation = `/usr/lib/postgresql/${version}/bin`;
-    if (version < 15 || !existsSync(join(installation, "initdb"))) this.skip();
+    const installation = await skipIfUnavailable(this, "postgres-15", copyInstallation("postgres-15"));
+    cleanup.unshift(installation.remove);
+    tools = installation.bin;
     const run = await createRunFolder("new-server");
     cleanup.unshift(() => run.remove());
     folder = run.path;
-    old = await startLocalPostgres({ installation });
+    old = await startLocalPostgres({ installation: tools });
     cleanup.unshift(old.stop);
     next = await startLocalPostgres();
     cleanup.unshift(next.stop);

@@ -1,12 +1,11 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import type { Driver } from "../../../../drivers/postgres/core/driver";
 import { defaultPrivileges } from "../../../../drivers/postgres/core/privileges";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
 import { environmentOf } from "../../../../tools/local/postgres-access";
-import { provideTool } from "../../../../tools/toolchain/toolchain";
+import { copyInstallation } from "../../../../tools/local/postgres-installation";
 import { PostgresAdmin, type Login } from "../../../drivers/postgres/support/postgres-admin";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 import { outcome } from "./core-fixture";
@@ -14,11 +13,9 @@ import { coreAt } from "./fixture";
 
 type Account = Login & { role: string; lineage: string; parameters: Record<string, string> };
 
-const bundledVersion = 18;
-
-// pg_dump reads no newer server, so dumps are tested on the server that is installed with it.
+// The bundled server comes without pg_dump, so dumps are tested on version 15.
 for (const withDumps of [false, true]) {
-  describe(`a rotation without a superuser, on ${withDumps ? "pg_dump's version of" : "the bundled"} PostgreSQL`, function () {
+  describe(`a rotation without a superuser, on ${withDumps ? "version 15 of" : "the bundled"} PostgreSQL`, function () {
     this.timeout(120_000);
     const manager = { database: "postgres", user: "manager", password: "own" };
     let server: LocalPostgres,
@@ -27,28 +24,23 @@ for (const withDumps of [false, true]) {
       tools: string,
       database: string,
       app: Account;
-    let stop: (() => Promise<void>) | undefined;
+    const cleanup: (() => Promise<void>)[] = [];
 
     before(async function () {
-      let options = {};
       if (withDumps) {
-        tools = dirname((await skipIfUnavailable(this, "psql", provideTool("psql"))).path);
-        const version = Number(
-          /\d+/.exec(execFileSync(join(tools, "pg_dump"), ["--version"]).toString())?.[0],
-        );
-        const installation = `/usr/lib/postgresql/${version}/bin`;
-        if (version < bundledVersion) {
-          if (version < 15 || !existsSync(join(installation, "initdb"))) this.skip();
-          options = { installation };
-        }
+        const installation = await skipIfUnavailable(this, "postgres-15", copyInstallation("postgres-15"));
+        cleanup.unshift(installation.remove);
+        tools = installation.bin;
       }
-      server = await startLocalPostgres(options);
-      stop = server.stop;
+      server = await startLocalPostgres(withDumps ? { installation: tools } : {});
+      cleanup.unshift(server.stop);
       admin = new PostgresAdmin(server);
       await admin.query("CREATE ROLE manager LOGIN PASSWORD 'own' CREATEDB CREATEROLE");
       driver = coreAt(environmentOf({ ...server, ...manager }));
     });
-    after(() => stop?.());
+    after(async () => {
+      for (const stop of cleanup) await stop();
+    });
     beforeEach(async () => {
       database = admin.name();
       await driver.deployments.create(database, new Map([["onDelete", "drop"]]));
