@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { directFetch } from "../../../tools/local/direct-fetch";
+import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import { ScriptStack } from "../../support/recovery/advice/script-stack";
 import { bucket } from "../../support/recovery/advice/servers";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
-import { TestCluster } from "../../support/sequences/stores/test-cluster";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const bucketPolicy = JSON.stringify({
@@ -23,8 +23,8 @@ describe("a class with ${bucket} in its bucketPolicy", function () {
   it("gives the bucket of each claim the policy with its own name", async function () {
     const server = await skipIfUnavailable(this, "minio", bucket.start());
     stops.unshift(() => server.stop());
-    const cluster = await TestCluster.start();
-    stops.unshift(() => cluster.issuer.plane.stop());
+    const { cluster, release } = await borrowCluster();
+    stops.unshift(release);
     const executor = await simulatedExecutor();
     stops.unshift(() => executor.stop());
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../tools/local/postgres";
 import { assertCode } from "../../support/errors";
 import { queryAs, refusedLogin } from "../../support/drivers/postgres-query";
+import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import type {
   Declaration,
   Executor,
@@ -10,7 +11,7 @@ import type {
 } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { s3Input } from "../../support/sequences/model/declarations";
-import { TestCluster } from "../../support/sequences/stores/test-cluster";
+import type { TestCluster } from "../../support/sequences/stores/test-cluster";
 import { TestStore } from "../../support/sequences/stores/test-store";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
@@ -20,8 +21,9 @@ describe("moving an application to another store [DATA-015]", function () {
   const stops: (() => Promise<void>)[] = [];
 
   before(async function () {
-    cluster = await TestCluster.start();
-    stops.unshift(() => cluster.issuer.plane.stop());
+    const loan = await borrowCluster();
+    ({ cluster } = loan);
+    stops.unshift(loan.release);
     const issuer = () => Promise.resolve(cluster.issuer);
     minio = await skipIfUnavailable(this, "minio", TestStore.start("minio", issuer));
     stops.unshift(() => minio.server.stop());

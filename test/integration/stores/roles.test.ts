@@ -13,6 +13,7 @@ import { adminClient, iamClient } from "../../../tools/local/stores/clients";
 import { refusal, type Params } from "../../drivers/s3/support/driver-client";
 import type { ProxyAction } from "../../drivers/s3/support/fault-proxy";
 import { AccessStack } from "../../support/access-stack";
+import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import type { Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
@@ -22,11 +23,11 @@ import { allowed } from "../../support/stores/probes";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
 import {
-  TokenIssuer,
   audience,
   nextAudience,
   openSession,
   type RoleValues,
+  type TokenIssuer,
 } from "../../support/stores/token-issuer";
 
 type RoleGrant = RoleValues & { readonly bucket: string; readonly accountId: string };
@@ -47,13 +48,15 @@ async function rights(s3: S3 | undefined, Bucket: string, Key = "probe"): Promis
 
 describe("access for a ServiceAccount", function () {
   this.timeout(180_000);
-  let issuer: TokenIssuer;
+  let issuer: TokenIssuer, release: () => Promise<void>;
   const oidc = () => ({ S3_DRIVER_OIDC_ISSUER: issuer.url, S3_DRIVER_OIDC_AUDIENCE: audience });
 
   before(async () => {
-    issuer = await TokenIssuer.start();
+    const loan = await borrowCluster();
+    ({ release } = loan);
+    ({ issuer } = loan.cluster);
   });
-  after(() => issuer.plane.stop());
+  after(() => release());
 
   for (const name of STORE_NAMES.filter(hasRoles)) {
     describe(`on ${name}`, () => {
@@ -149,13 +152,16 @@ describe("access for a ServiceAccount", function () {
 
       const valuesOf = ({ outputs }: AccessStack) => (outputs["granted"] as { secrets: RoleValues }).secrets;
 
-      it("lists no role in the inventory of a store without one", async () => {
-        const { accounts } = await inventoryReport({ ...driverEnvironment(store), ...oidc() });
-        assert.deepEqual(
-          accounts.filter((entry) => entry.name.endsWith("-role")),
-          [],
-        );
-      });
+      // Only the IAM API has a list of roles, for which Ceph returns an error if it is empty.
+      if (name !== "minio") {
+        it("lists no role in the inventory of a store without one", async () => {
+          const { accounts } = await inventoryReport({ ...driverEnvironment(store), ...oidc() });
+          assert.deepEqual(
+            accounts.filter((entry) => entry.name.endsWith("-role")),
+            [],
+          );
+        });
+      }
 
       it("admits only the named ServiceAccount and audience, and only to its bucket", async () => {
         const role = await grant(await createBucket("photos"), "photos", "shop/app");
@@ -225,6 +231,7 @@ describe("access for a ServiceAccount", function () {
 
       it("converges after a grant or a revoke is interrupted at any request", async () => {
         const bucket = await createBucket("interrupted");
+        const token = await issuer.token("shop/interrupted");
         /** The request takes effect, but neither its response nor any later request arrives. */
         async function interrupted(at: number, call: () => Promise<unknown>): Promise<boolean> {
           let count = 0;
@@ -238,7 +245,7 @@ describe("access for a ServiceAccount", function () {
           const send = () => grant(bucket, "interrupted", "shop/interrupted", {}, faulty);
           isCut = await interrupted(point, send);
           const role = await send();
-          const open = await session(role, "shop/interrupted");
+          const open = await openSession(role, token);
           assert.deepEqual(await rights(open, bucket), everything, `grant, request ${point}`);
           if (await interrupted(point, () => revoke(role, faulty))) isCut = true;
           await revoke(role, faulty);
@@ -382,16 +389,18 @@ describe("access for a ServiceAccount", function () {
       it("fills one role policy after the other, and then rejects a grant without a trace", async () => {
         const bucket = await createBucket("many");
         const roles: RoleGrant[] = [];
+        // Long names fill the policies with fewer grants.
+        const app = (index: number) => `${"a".repeat(240)}-${index}`;
         await assert.rejects(async () => {
           while (roles.length < 100)
-            roles.push(await grant(bucket, `many-${roles.length}`, `many/app-${roles.length}`));
+            roles.push(await grant(bucket, `many-${roles.length}`, `many/${app(roles.length)}`));
         }, /role policies are full/);
         assert.deepEqual(await traces(`many-${roles.length}-`), []);
         assert.ok(
-          (await traces(`many:app-${roles.length - 1}"`)).some((text) => text.startsWith('["pods-2"')),
+          (await traces(`many:${app(roles.length - 1)}"`)).some((text) => text.startsWith('["pods-2"')),
         );
         for (const [index, role] of roles.entries())
-          assert.deepEqual(await rightsOf(role, `many/app-${index}`), everything);
+          assert.deepEqual(await rightsOf(role, `many/${app(index)}`), everything);
         for (const role of roles) await revoke(role);
       });
 
