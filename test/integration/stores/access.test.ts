@@ -15,6 +15,7 @@ import { assertCode } from "../../support/errors";
 import { failedResource, wire, type Properties } from "../../support/lifecycle";
 import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
+import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
 import { allowed, assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type Grant, type StoreDriver } from "../../support/stores/store-driver";
@@ -36,6 +37,7 @@ for (const name of STORE_NAMES) {
     after(async () => {
       for (const stop of cleanup) await stop();
     });
+    deleteLeftoverUsers(name, () => store);
 
     async function bucket(bucketName: string): Promise<Properties> {
       return { bucketName, bucketId: (await driver.client.create(bucketName)).bucketId };
@@ -156,6 +158,9 @@ for (const name of STORE_NAMES) {
       await assertWorks(keyOf(stack));
       await assertDenied({ ...keyOf(stack), bucket: "early" });
     });
+
+    // The files differ between stores only in the region, which Garage enforces.
+    if (name !== "garage") return;
 
     it("gives rclone and the AWS SDK all they need behind a private CA, after a rotation", async function () {
       const authority = new CertificateAuthority();

@@ -16,6 +16,7 @@ import { driverReference } from "../../support/settings";
 import { changeSecret, disable, setActive, swapRights } from "../../support/stores/account-changes";
 import { addExtras, allowEverything, followStep, removeRecord } from "../../support/stores/account-extras";
 import { cephLacks } from "../../support/stores/ceph-features";
+import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
 import { assertDenied, assertWorks, inventory, keyOf, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -47,6 +48,7 @@ for (const name of STORE_NAMES) {
     after(async () => {
       for (const stop of cleanup) await stop();
     });
+    deleteLeftoverUsers(name, () => store);
 
     async function deploy(bucketId: string, inputs: Properties = {}): Promise<AccessStack> {
       await driver.client.create(bucketId);

@@ -8,6 +8,7 @@ import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { refusal, type DriverClient } from "../../drivers/s3/support/driver-client";
 import { swapRights } from "../../support/stores/account-changes";
 import { FakeAws } from "../../support/stores/aws/fake-aws";
+import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
 import {
   allowed,
   assertDenied,
@@ -39,7 +40,11 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       running.unshift((driver = await startStoreDriver(store, { env: { S3_DRIVER_LOG_LEVEL: "debug" } })));
       admin = administratorOf(store);
       client = driver.client;
+      // Every inventory includes this bucket and account, so a call that removes too much is noticed.
+      await seeded("bystander");
     });
+
+    deleteLeftoverUsers(name, () => store);
 
     afterEach("the log contains no secret", () => {
       assert.deepEqual(driver.loggedSecrets(), []);
@@ -89,24 +94,27 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       assert.deepEqual(await inventory(admin), before);
     });
 
-    // On SeaweedFS and Garage, each change takes longer with every account. These two run while the store is empty.
-    it("returns 20 working keys for 20 parallel grants, and revokes them in parallel", async () => {
+    // A large number finds the races of a real store, which moto does not have.
+    const parallel = name === "moto" ? { grants: 6, buckets: 3 } : { grants: 20, buckets: 10 };
+
+    // On Garage, each change takes longer with every account, so these two run early.
+    it(`returns a working key for each of ${parallel.grants} parallel grants, and revokes them in parallel`, async () => {
       await client.create("shared");
       const before = await inventory(admin);
       const grants = await Promise.all(
-        Array.from({ length: 20 }, (_, index) => driver.grant("shared", `app-${index}`)),
+        Array.from({ length: parallel.grants }, (_, index) => driver.grant("shared", `app-${index}`)),
       );
-      assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, 20);
+      assert.equal(new Set(grants.map(({ accessKeyId }) => accessKeyId)).size, parallel.grants);
       await Promise.all(grants.map((grant) => firstUse(() => assertWorks(grant))));
       await Promise.all(grants.map(({ accountId }) => client.revoke("shared", accountId)));
       await Promise.all(grants.map(assertDenied));
       assert.deepEqual(await inventory(admin), before);
     });
 
-    it("provisions and deletes 10 buckets in parallel", async () => {
+    it(`provisions and deletes ${parallel.buckets} buckets in parallel`, async () => {
       const before = await inventory(admin);
       await Promise.all(
-        Array.from({ length: 10 }, async (_, index) => {
+        Array.from({ length: parallel.buckets }, async (_, index) => {
           const { bucketId } = await client.create(`parallel-${index}`);
           const grant = await driver.grant(bucketId, bucketId);
           await firstUse(() => s3Client(grant).listObjectsV2({ Bucket: bucketId }));

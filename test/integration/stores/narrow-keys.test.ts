@@ -17,6 +17,7 @@ import { closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { cephLacks } from "../../support/stores/ceph-features";
 import { folderRights } from "../../support/stores/key-rights";
+import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
 import { allowed, assertWorks, inventory, keyOf } from "../../support/stores/probes";
 import { skipIfUnavailable, startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { startStoreDriver, type StoreDriver } from "../../support/stores/store-driver";
@@ -55,6 +56,7 @@ for (const name of STORE_NAMES) {
     after(async () => {
       for (const stop of cleanup) await stop();
     });
+    deleteLeftoverUsers(name, () => store);
 
     async function bucket(bucketName: string, parameters = {}) {
       return { bucketName, bucketId: (await driver.client.create(bucketName, parameters)).bucketId };
