@@ -1,13 +1,11 @@
 import { status } from "@grpc/grpc-js";
-import {
-  CreateMultipartUploadCommand,
-  PutObjectLegalHoldCommand,
-  PutObjectLockConfigurationCommand,
-} from "@aws-sdk/client-s3";
+import { PutObjectLegalHoldCommand, PutObjectLockConfigurationCommand } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
 import type { StoreRequest } from "../../../drivers/s3/support/fake-store";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
+import { s3Request } from "../../../support/sequences/stores/s3-request";
 import { Fixture } from "./fixture";
 
 /** More than one page of the store's listing. */
@@ -35,11 +33,17 @@ describe("emptying a bucket on a real store", function () {
 
   const removesObjects = ({ method, url }: StoreRequest) => method === "POST" && url.includes("?delete");
 
+  /** For the requests that fill a bucket, which take much longer with the AWS SDK. */
+  async function send(method: string, target: string, body?: string): Promise<void> {
+    const response = await s3Request(fixture.store, method, target, body);
+    assert.ok(response.status < 300, response.body);
+  }
+
   /** Creates an emptyOnDelete bucket through the driver and writes `count` objects. */
   async function filledBucket(count: number, params: Readonly<Record<string, string>> = {}): Promise<string> {
     const name = admin.name();
     await client.create(name, { ...EMPTY_ON_DELETE, ...params });
-    await manyAtOnce(count, (index) => admin.put(name, `folder-${index % 7}/object-${index}`));
+    await manyAtOnce(count, (index) => send("PUT", `/${name}/folder-${index % 7}/object-${index}`, "text"));
     return name;
   }
 
@@ -62,22 +66,27 @@ describe("emptying a bucket on a real store", function () {
     return { reached, release };
   }
 
+  /** Gives up on a delete that is held at the store. On a busy machine, a call can expire before it gets that far. */
+  async function abandonDelete(name: string, reached: Promise<void>): Promise<void> {
+    const removal = { isHeld: false };
+    void reached.then(() => (removal.isHeld = true));
+    while (!removal.isHeld) await refusal(client.delete(name, {}, 300), status.DEADLINE_EXCEEDED);
+  }
+
   it("removes objects whatever their keys, and more uploads than one page of a listing [GRPC-077]", async () => {
     const name = await filledBucket(3);
     for (const key of ["folder/", "a&b<c> é+%20.txt", "x//y", `k'"q`, "k".repeat(250)]) {
       await admin.put(name, key);
     }
-    await manyAtOnce(MANY, (index) =>
-      admin.s3.send(new CreateMultipartUploadCommand({ Bucket: name, Key: `upload-${index}` })),
-    );
+    await manyAtOnce(MANY, (index) => send("POST", `/${name}/upload-${index}?uploads`));
     await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
 
   it("removes more versions and delete markers than one page of a listing [GRPC-077]", async () => {
     const name = await filledBucket(0, { versioning: "true" });
-    await manyAtOnce(MANY, (index) => admin.put(name, `object-${index % 100}`));
-    await manyAtOnce(100, (index) => admin.remove(name, `object-${index}`));
+    await manyAtOnce(MANY, (index) => send("PUT", `/${name}/object-${index % 100}`, "text"));
+    await manyAtOnce(100, (index) => send("DELETE", `/${name}/object-${index}`));
     await client.deleteUntilDone(name);
     assert.equal(await admin.bucketsNamed(name), 0);
   });
@@ -104,7 +113,7 @@ describe("emptying a bucket on a real store", function () {
     const call = refusal(first.client.delete(name), status.UNAVAILABLE);
     await reached;
     const ended = first.driver.stop("SIGTERM");
-    await new Promise((resolve) => setTimeout(resolve, 300));
+    while (!first.driver.stderr.includes("stopping")) await sleep(20);
     release();
     assert.match((await call).details, /being stopped; 3 objects, .* removed so far; delete again/);
     assert.deepEqual(await ended, { code: 0, signal: null });
@@ -124,8 +133,7 @@ describe("emptying a bucket on a real store", function () {
       removals += Number(removesObjects(request));
       return hold(request);
     };
-    await refusal(client.delete(name, {}, 300), status.DEADLINE_EXCEEDED);
-    await reached;
+    await abandonDelete(name, reached);
     const repeats = [client.delete(name), client.delete(name, EMPTY_ON_DELETE)];
     for (const call of [client.create(name, EMPTY_ON_DELETE), client.grant(name, admin.name())]) {
       const { details } = await refusal(call, status.ABORTED);
@@ -143,13 +151,12 @@ describe("emptying a bucket on a real store", function () {
   it("finishes a delete whose caller gave up, without another call [GRPC-057]", async () => {
     const name = await filledBucket(3);
     const { reached, release } = holdRemoval(0);
-    await refusal(client.delete(name, {}, 300), status.DEADLINE_EXCEEDED);
-    await reached;
+    await abandonDelete(name, reached);
     release();
     const end = Date.now() + 30_000;
     while ((await admin.bucketsNamed(name)) > 0) {
       assert.ok(Date.now() < end, "the bucket is still there");
-      await new Promise((resolve) => setTimeout(resolve, 50));
+      await sleep(50);
     }
   });
 

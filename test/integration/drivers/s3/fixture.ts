@@ -80,7 +80,7 @@ export class Fixture {
       clear();
     }
     await this.proxy.stop();
-    await this.admin.cleanUp();
+    if (!this.store.local) await this.admin.cleanUp();
     await this.store.stop();
   }
 }

@@ -1,5 +1,6 @@
 import { createHmac, hash } from "node:crypto";
-import { request } from "node:http";
+import * as http from "node:http";
+import * as https from "node:https";
 import { text } from "node:stream/consumers";
 import type { StoreAccess } from "../../../../tools/local/store-access";
 
@@ -44,6 +45,7 @@ export function s3Request(
     "content-md5": hash("md5", body, "base64"),
     authorization: `AWS4-HMAC-SHA256 Credential=${accessKeyId}/${scope.join("/")}, SignedHeaders=${names}, Signature=${signature}`,
   };
+  const { request } = url.protocol === "https:" ? https : http;
   const send = (): Promise<S3Response> =>
     new Promise((resolve, reject) => {
       const sent = request(url, { method, headers }, (response) => {
