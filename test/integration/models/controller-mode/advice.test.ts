@@ -1,9 +1,12 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
+import { bucketClaimKind, bucketKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { AppStack } from "../../../support/recovery/advice/app-stack";
+import { ScriptStack } from "../../../support/recovery/advice/script-stack";
 import { bucket, minioServer, request } from "../../../support/recovery/advice/servers";
 import {
   startControllerEnvironment,
@@ -13,7 +16,7 @@ import type { Executor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
-describe("following an error's advice for an AppBucket of a class, with a simulated engine and stand-in controllers", function () {
+describe("a platform's classes and the advice of their errors, with a simulated engine and stand-in controllers", function () {
   this.timeout(120_000);
   const stops: (() => Promise<void>)[] = [];
   let env: ControllerEnvironment, executor: Executor, app: AppStack, namespace: string;
@@ -60,6 +63,38 @@ describe("following an error's advice for an AppBucket of a class, with a simula
       assert.ok(!(await app.server.ids()).includes(id));
     });
   }
+
+  it("a misspelt class: creates no claim until the platform has corrected it", async () => {
+    const stack = async (name: string) =>
+      new ScriptStack(await executor.createStack(name), bucket.driver, {
+        ...app.server.variables,
+        ...env.cluster.variables,
+      });
+    const [platform, team] = [await stack("platform"), await stack(namespace)];
+    const bucketClass = (key: string) =>
+      `new cosi.objectstorage.BucketClass("typo", { mode: "controller", driverName: "${env.driverName}", parameters: { ${key}: "true" } })`;
+    const shop = (args: string) => `new cosi.AppBucket("shop", { namespace: "${namespace}", ${args} })`;
+    const ofClass = shop('bucketClassName: "typo", bucketAccessClassName: "keys"');
+    const invalid = /Class typo has invalid parameters.*did you mean "versioning"/;
+    assert.match(await platform.up(bucketClass("versionning")), invalid);
+    assert.match(await team.fails(ofClass), new RegExp(`${invalid.source}.*pulumi up --refresh`));
+    assert.deepEqual(await env.client.list(bucketClaimKind, { namespace }), []);
+    await platform.up(bucketClass("versioning"));
+    await team.up(ofClass, { refresh: true });
+    await bucket.write(await app.secret());
+    assert.match(await team.fails(shop("driver")), /SourceChanged.*copy the data, and/);
+  });
+
+  it("gives a static Bucket the driver of the class that it names", async () => {
+    const args = { mode: "controller", bucketClassName: "safe", existingBucketId: "old", protocols: ["S3"] };
+    const { status, output } = await app.engine.run({
+      command: "up",
+      program: [{ type: "objectstorage.Bucket", name: "static", args }],
+      variables: env.cluster.variables,
+    });
+    assert.equal(status, "succeeded", output);
+    assert.equal(fieldAt(await env.cluster.get(bucketKind, "static"), "spec", "driverName"), env.driverName);
+  });
 
   it("ObjectMissing: starts empty after the claim was deleted, and leaves its retained bucket", async () => {
     const args = { driver: undefined, storageClassName: "safe" };
