@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
 import { fieldAt, stringAt } from "../../../../provider/kubernetes/fields";
+import { changeMetadata } from "../../../../provider/kubernetes/metadata";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import {
   bucketAccessKind,
@@ -51,6 +52,16 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
     await env.controller.restart();
     await env.controller.setBehavior("normal");
     nextRun();
+  });
+  // Each restart begins a pass for every object, and a pass for an earlier test's object could meet the next stop.
+  afterEach(async () => {
+    await env.controller.setBehavior("stuck");
+    for (const kind of [bucketAccessKind, bucketClaimKind]) {
+      for (const { metadata } of await env.client.list(kind, { namespace })) {
+        await env.client.delete(kind, metadata);
+        await changeMetadata(env.client, kind, metadata, () => ({ finalizers: [] }));
+      }
+    }
   });
 
   const inputs = (name: string, spec: Properties, more: Properties): Properties => ({
