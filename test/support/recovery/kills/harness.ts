@@ -32,7 +32,8 @@ export interface Outcome {
 
 /**
  * Kills a command at given points, reruns it, and compares the result with an uninterrupted run. Uses a real
- * store, API server, CLI and driver process. Two programs run at a time because CI has two processors.
+ * store, API server, CLI and driver process. Up to two programs run at a time, because CI has two
+ * processors.
  */
 export class KillHarness {
   readonly #references = new Map<string, Deferred<Reference>>();
@@ -52,15 +53,18 @@ export class KillHarness {
    * Starts the servers and the reference runs.
    *
    * @param names The commands to test. Defaults to all.
+   * @param concurrency How many programs run at a time. Each has its own store and driver.
    */
   static async start(
     subject: Subject,
     names: readonly string[] = subject.commands.map(({ name }) => name),
+    concurrency: 1 | 2 = 2,
   ): Promise<KillHarness> {
     const cluster = await Cluster.start({ controllerManager: false });
     const kubernetes = { kubeconfig: cluster.plane.kubeconfig };
     await definitions.create({ kubernetes, model: subject.model, owner: "organization/base/test" });
-    const lanes = await Promise.all([Lane.start(subject, cluster), Lane.start(subject, cluster)]);
+    const start = () => Lane.start(subject, cluster);
+    const lanes = await Promise.all([start(), ...(concurrency === 2 ? [start()] : [])]);
     const learned = subject.commands.filter(({ name }) => names.includes(name));
     return new KillHarness(subject, cluster, lanes, learned);
   }

@@ -25,11 +25,12 @@ export interface KillScenarios {
  *
  * @param commands The commands that get a reference run. Defaults to those of the points.
  * @param idsOf Returns the requirement tags for a point's test title.
+ * @param concurrency How many points are tested at a time. Defaults to two.
  */
 export function defineKillTests(
   subject: Subject,
   namedPoints: readonly NamedPoint[],
-  { commands, idsOf = () => "" }: KillTestOptions = {},
+  { commands, idsOf = () => "", concurrency }: KillTestOptions = {},
 ): () => KillScenarios {
   const points = namedPoints.map(([, point]) => point);
   let harness: KillHarness | undefined;
@@ -38,7 +39,7 @@ export function defineKillTests(
     (outcomes[index] ??= harness?.try(points.filter((_, at) => at === index))[0]);
 
   before(async () => {
-    harness = await KillHarness.start(subject, commands ?? points.map(({ command }) => command));
+    harness = await KillHarness.start(subject, commands ?? points.map(({ command }) => command), concurrency);
     // The points run concurrently. Each test awaits its own outcome. If mocha selects tests, each starts its point.
     if (!isFiltered) outcomes = harness.try(points);
   });
@@ -60,6 +61,7 @@ export function defineKillTests(
 interface KillTestOptions {
   readonly commands?: readonly string[];
   readonly idsOf?: (what: string) => string;
+  readonly concurrency?: 1 | 2;
 }
 
 /** Asserts that the command leaves one bucket with one valid key. */
