@@ -234,6 +234,12 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a destroy after a create whose reply was lost, in a store without records": `plain plain
+    staging add slot=c delete=emptying; staging up-in-outage at=1 lost-reply then=edit; staging destroy`,
+  "the replacement of a lost bucket while another bucket cannot be deleted": `minio minio
+    staging add-claim slot=a delete=emptying; staging add-claim slot=b; staging up; staging admin-delete slot=a
+    staging toggle-policy slot=b; staging up-in-outage at=2 then=edit; staging unset slot=a; staging remove slot=b
+    staging up-in-outage at=3 then=revert`,
   "an expiry that loses its filter, without protectData or a preview": `minio minio
     staging add slot=a setting=expire-tmp unprotected app; staging up
     staging set slot=a setting=expire-all; staging up skip-preview`,

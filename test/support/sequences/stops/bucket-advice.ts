@@ -80,10 +80,12 @@ async function giveUpData(
   const emptied = ownBucketsIn(user);
   for (const [store, bucket] of emptied.map(partsOf))
     await remove(user.session.checker.stores[store], bucket);
-  // To delete again, the user repeats the same command. It has `--replace` if that has not yet created the successor.
+  // To delete again, the user repeats the same command. It has `--replace` if the failed delete was part of that
+  // replacement, and the successor has not been created yet.
   const { command, stateAfter } = user.stop.run;
   const isReplaced = stateAfter.some(({ urn, isComplete }) => urn.includes(":Bucket::") && !isComplete);
-  user.options = { emptied, ...(!isReplaced && { replace: command.replace, role: command.role }) };
+  const replacesAgain = !isReplaced && user.stop.error.includes("This delete is part of a replacement");
+  user.options = { emptied, ...(replacesAgain && { replace: command.replace, role: command.role }) };
   return emptied.length > 0;
 }
 
@@ -373,6 +375,15 @@ export const bucketAdvice: readonly Advice[] = [
           urn.includes(":Bucket::") && outputs["name"] === name && !(isComplete && isDeclared(urn)),
       );
       return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn, name);
+    },
+  },
+  {
+    says: /The bucket (\S+) may exist, .* check the backend and run pulumi state delete/,
+    follow({ session }, name) {
+      const entry = session.model.state.find(
+        ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === name,
+      );
+      return entry !== undefined && session.deleteFromState(entry.urn, name);
     },
   },
   {
