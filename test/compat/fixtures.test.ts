@@ -280,3 +280,13 @@ describe("the fixtures of release 0.9.0", () => {
     assert.match(records, /takenBy\W+restored-/);
   });
 });
+
+describe("the fixtures of release 0.10.0", () => {
+  const { state } = new Fixtures("0.10.0").read("apps");
+  const outputsOf = (end: string) =>
+    state.deployment.resources.find(({ urn }) => urn.endsWith(end))?.outputs ?? {};
+
+  it("include a bucket that was confirmed without its record", () => {
+    assert.equal(outputsOf(":Bucket::confirmed")["__isConfirmed"], true);
+  });
+});
