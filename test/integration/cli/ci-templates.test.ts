@@ -235,6 +235,18 @@ describe("the CI templates", () => {
       assert.match((await gitLab(jobs, {})).stdout, /applied\n$/);
     });
 
+    it("keep working as users copied them from release 0.11.0", async () => {
+      const [release, steps] = ["0.11.0", deletion("photos-3f9a")];
+      const printed = printedLine((await review("fails", "", steps, release)).comment);
+      await review("passes", printed, steps, release);
+
+      assert.equal((await deploy("up.yml", steps, {}, release)).failed, "Plan");
+      const manual = { ...byHand(""), "inputs.allow": printed };
+      assert.equal((await deploy("up.yml", steps, manual, release)).output["Up"], "applied\n");
+      const jobs = `${gitLabScript("plan", release)}\n${gitLabScript("apply", release)}`;
+      assert.match((await gitLab(jobs, { ALLOW: printed })).stdout, /applied\n$/);
+    });
+
     it("fail a job without secrets with the cause, and pass once a member has pushed its commits", async () => {
       setPreview([]);
       const workflow = await WorkflowFile.read("preview.yml");
