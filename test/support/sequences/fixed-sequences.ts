@@ -690,6 +690,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging readopt slot=a; staging up-in-outage at=1 then=revert`,
   "an edit of the class of a renamed access, whose first name is reused": `minio minio
     staging add slot=a access=rw class; staging reuse-name slot=a; staging change-mode slot=a mode=wo; staging up`,
+  "a renamed access that rotates to the name of the access that has its first name": `minio minio
+    staging add slot=a access=rw; staging reuse-name slot=a; staging rotate slot=a role=second
+    staging rename-access slot=a alias; staging restore-store slot=a by=rights; staging destroy`,
   "public access that an adopter sets over another stack's Deny, beside the bucket's owner": `minio minio
     staging add slot=a bucket=photos delete=emptying; staging share slot=c of=a; staging up
     production adopt slot=b setting=deny-delete bucket=photos; production up

@@ -209,7 +209,9 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "an access has the first name of a renamed one, and rotates to the same generation": {
-    error: /\[DuplicateName\] name "\S+-r\d+-\w+" .*by the access \S+-renamed/,
+    // The error belongs to whichever of the two accesses Pulumi checks second.
+    error:
+      /\[DuplicateName\] name "\S+-r\d+-\w+" .*by the access \S+-renamed|-renamed\d* has a problem: \[DuplicateName\] name "\S+-r\d+-\w+"/,
     applies: ({ stack }) =>
       stack.program.buckets.some(({ slot, accesses: { second } }) => second?.name === `${slot}-main`),
   },
