@@ -66,12 +66,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     // The first key of the hosted store is made up.
     await sandbox.stack.up({ UPDATE: "1", PULUMI_COSI_VERIFY_CREDENTIALS: "false" });
     await sandbox.store.s3.deleteObject(object);
-    for (const name of ["tenant", "guest"]) {
-      const secret = await client.get(secretKind, { namespace: "shop", name });
-      const { PGUSER } = decoded(secretFormat, secret ?? assert.fail(name));
-      const sql = `CREATE TABLE ${name} (id int); ALTER TABLE ${name} OWNER TO "${String(PGUSER)}"`;
-      await query(sandbox.databases.server, sql, "invoices");
-    }
+    await createObjectsOfLogins(sandbox);
     await sandbox.store.s3.deleteBucketTagging({ Bucket: "confirmed" });
     await sandbox.stack.up({ PULUMI_COSI_ACCEPT_BUCKET: "confirmed" });
     fixtures.write("apps", await recordStack(release, sandbox));
@@ -143,6 +138,29 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     );
   },
 };
+
+/** Gives objects to the logins that the next update of the `apps` program rotates, so that they leave heirs. */
+async function createObjectsOfLogins({ cluster, databases }: Sandbox): Promise<void> {
+  const client = await cluster.client();
+  const entry = async (name: string, key: string) => {
+    const secret = (await client.get(secretKind, { namespace: "shop", name })) ?? assert.fail(name);
+    return decoded(secretFormat, secret)[key] ?? assert.fail(`${name} has no ${key}`);
+  };
+  const run = (sql: string) => query(databases.server, sql, "invoices");
+  for (const name of ["tenant", "guest"])
+    await run(`CREATE TABLE ${name} (id int); ALTER TABLE ${name} OWNER TO "${await entry(name, "PGUSER")}"`);
+
+  const [{ admin }] = (await run(
+    `SELECT roleid::regrole::text AS admin FROM pg_auth_members
+      WHERE member = '"${await entry("invoices", "PGUSER")}"'::regrole AND roleid::regrole::text LIKE '"deployment-admin-%'`,
+  )) as [{ admin: string }];
+  await run(
+    `CREATE TABLE ledger (id int); ALTER TABLE ledger OWNER TO ${admin};
+      ALTER TABLE ledger ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+      CREATE POLICY few ON ledger AS RESTRICTIVE TO "${await entry("restricted", "DATABASE_ROLE")}" USING (id < 3);
+      CREATE VIEW report AS TABLE ledger; ALTER VIEW report OWNER TO "${await entry("restricted", "PGUSER")}"`,
+  );
+}
 
 function isTagging({ method, url }: { method: string; url: string }): boolean {
   return method === "PUT" && url.includes("tagging");

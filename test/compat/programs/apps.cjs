@@ -167,6 +167,8 @@ function typedPostgres() {
     accessMode: "connect",
     rotation: { ...rotation, overlapHours: 24 },
   });
+  // Its first login owns a view and has a row policy, so the rotation leaves a restricted heir.
+  new cosi.AppDatabaseAccess("restricted", { database: invoices, accessMode: "ro", rotation });
 }
 
 // Self-signed for the role "certified". Only the sandbox's server trusts it.
