@@ -164,7 +164,8 @@ describe("the package's entry points, installed from its tarball", function () {
 
 /** Packages that a file imports code or types from, excluding Node's built-ins and this package. */
 function importsOf(text: string): string[] {
-  const specifiers = [...text.matchAll(/(?:(?<!\.)require\(|import\(|from )"([^".][^"$]*)"/g)];
+  // A package's name has no space, unlike the code after a message that ends in "from ".
+  const specifiers = [...text.matchAll(/(?:(?<!\.)require\(|import\(|from )"([^".\s][^"$\s]*)"/g)];
   return specifiers
     .map(([, specifier = ""]) => /^(@[^/]+\/)?[^/]+/.exec(specifier)?.[0] ?? "")
     .filter((name) => !name.startsWith("node:") && name !== "pulumi-cosi");
