@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
 import { Workflow202002 } from "../../support/models/cosi-2020-02/workflow";
+import { Workflow202007 } from "../../support/models/cosi-2020-07/workflow";
 import { ClaimWorkflow } from "../../support/models/objectbucket/workflow";
 import { models } from "../../support/models/claim-models";
 import { classPreviewEnvironment } from "../../support/models/objectbucket/class-preview";
@@ -55,6 +56,8 @@ export const late = claim("late", deleting, { ${policy}: "${late}" });
         assert.deepEqual(preview.match(/\S+(?=: keeps \w+Policy)/g), [before["untouched"]]);
         const { findings } = review(readPreview(preview, "the preview"));
         const hasAccount = workflow === ClaimWorkflow || workflow === Workflow202002;
+        // The review does not report the policy of these models' classes.
+        const is2020 = workflow === Workflow202002 || workflow === Workflow202007;
         const revoked = findings.find(({ category }) => category === "credential-revoked");
         assert.deepEqual(
           findings
@@ -62,8 +65,13 @@ export const late = claim("late", deleting, { ${policy}: "${late}" });
             .map(({ category, object }) => [category, object]),
           [
             ["orphaned-data", before["replaced"]],
-            ...(hasAccount ? [["workload-disrupted", revoked?.object]] : []),
+            // These claims have a Secret, which switches to an empty bucket and loses its key.
+            ...(hasAccount ? [before["replaced"], revoked?.object] : []).map((object) => [
+              "workload-disrupted",
+              object,
+            ]),
             ["protection-lowered", before["lowered"]],
+            ...(is2020 ? [] : [["protection-lowered", `changing-${flow.namespace}`]]),
             // The new key's parameters come from the new claim, so the preview does not know them.
             ...(workflow === ClaimWorkflow ? [["access-widening", before["replaced"]]] : []),
           ],
