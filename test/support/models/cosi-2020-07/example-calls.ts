@@ -13,7 +13,7 @@ export interface TracedCall {
 /** Parses the calls, in order, from the output of a command run with PULUMI_COSI_TRACE=1. */
 export function tracedCalls(text: string): TracedCall[] {
   const lines = (diagnostics(text) || text).matchAll(
-    /\brpc \/cosi\.v1\.CosiController\/(\w+) (\w+) .*? at \S+ (\{.*?\})(?: → .*)?$/gm,
+    /\brpc \/cosi\.v1\.CosiController\/(\w+) (\w+) .*? at .+? (\{.*?\})(?: → .*)?$/gm,
   );
   return [...lines].map(([, rpc = "", code = "", json = ""]) => {
     const request: unknown = JSON.parse(json);
