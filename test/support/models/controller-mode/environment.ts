@@ -40,7 +40,8 @@ interface Options {
 export async function startControllerEnvironment({ storeName = "seaweedfs", operator }: Options = {}) {
   // The store comes first, so that no server is left running if it is unavailable.
   const store = await startLocalStore(storeName);
-  const cluster = await Cluster.start({ controllerManager: false });
+  // The real operator leaves a claim's Secret and ConfigMap to the garbage collector.
+  const cluster = await Cluster.start({ controllerManager: operator === "real" });
   const { client } = cluster;
   const { kubeconfig } = cluster.plane;
   const [driver] = await Promise.all([
