@@ -88,8 +88,9 @@ describe("the stores behind Traefik", function () {
       it("makes no bucket, account, right or setting look missing [DATA-014]", async () => {
         const { accountId, key } = account;
         const supported: readonly string[] = await driver.settings.capabilities();
-        const fields = (["lifecycleRules", "corsRules", "policy"] as const).filter((field) =>
-          supported.includes(field),
+        // versitygw rejects lifecycle rules only when they are read or written.
+        const fields = (["lifecycleRules", "corsRules", "policy"] as const).filter(
+          (field) => supported.includes(field) && !(name === "versitygw" && field === "lifecycleRules"),
         );
         const Statement = [
           { Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: `arn:aws:s3:::${bucketId}/*` },

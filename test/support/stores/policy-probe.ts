@@ -163,7 +163,9 @@ export class PolicyProbe {
     const digest = createHash("md5")
       .update(body ?? "")
       .digest("base64");
-    let headers: Record<string, string> = method === "PUT" ? { "content-md5": digest } : {};
+    // `fetch` would add a content type after the signing, and Ceph 20 denies a request with an unsigned one.
+    let headers: Record<string, string> =
+      method === "PUT" ? { "content-md5": digest, "content-type": "text/plain" } : {};
     if (key !== undefined) {
       const signer = this.#signers.get(key) ?? s3Client({ ...this.store, ...key }).config.signer();
       this.#signers.set(key, signer);
