@@ -575,6 +575,8 @@ for (const storeName of STORE_NAMES) {
       assert.equal(await exists(), false);
 
       await administratorOf(store).createBucket(name);
+      // This version gives the new bucket the deleted one's rules, so the same expiry would add no risk.
+      if (storeName === "seaweedfs-4.18") await s3Client(store).deleteBucketLifecycle({ Bucket: name });
       // A bucket that was created by hand has no ownership record, so an expiry needs a confirmation.
       if (hasLifecycle) await assert.rejects(update(state, someSetting), errorWith("RecordMissing", name));
       beginRun();
@@ -586,6 +588,16 @@ for (const storeName of STORE_NAMES) {
       assert.doesNotMatch(refreshed.warnings, /RecordMissing/);
       assert.equal(await hasChanges(restored, someSetting), false);
     });
+
+    if (storeName === "seaweedfs-4.18") {
+      it("removes the expiry of a deleted bucket of the same name with an empty lifecycleRules", async () => {
+        await destroy(await create(expiry(7)));
+        beginRun();
+        await create({ lifecycleRules: [] });
+        const { Rules = [] } = await s3Client(store).getBucketLifecycleConfiguration({ Bucket: name });
+        assert.deepEqual(Rules, []);
+      });
+    }
 
     it("changes the buckets of one key, and revokes all of them", async () => {
       const admin = administratorOf(store);
