@@ -290,3 +290,33 @@ describe("the fixtures of release 0.10.0", () => {
     assert.equal(outputsOf(":Bucket::confirmed")["__isConfirmed"], true);
   });
 });
+
+describe("the fixtures of release 0.11.0", () => {
+  const fixtures = new Fixtures("0.11.0");
+  const apps = fixtures.read("apps");
+  const resource = (end: string, { state } = apps) =>
+    state.deployment.resources.find(({ urn }) => urn.endsWith(end));
+
+  it("include an alias that matches no resource", () => {
+    assert.deepEqual(resource(":Bucket::aliased")?.inputs?.["__unusedAliases"], [
+      "pulumi-nodejs:dynamic/cosi:Bucket::never-deployed",
+    ]);
+  });
+
+  it("include a setting that a failed update may have written", () => {
+    const bucket = resource(":Bucket::drifted", fixtures.read("interrupted"));
+    assert.deepEqual(bucket?.outputs?.["__uncertainSettings"], ["lifecycleRules"]);
+  });
+
+  it("include the family of a login, and the heirs of an unrestricted and a restricted login", () => {
+    const records = apps.databases.map(({ sql }) => sql).join("\n");
+    assert.match(records, /"kind":"account".*"family":"\w+"/);
+    assert.match(records, /"kind":"heir".*"of":"tenant-.*"family":"\w+","lineageId":"[\w.]+"\}/);
+    assert.match(records, /"kind":"heir".*"of":"restricted-.*"restricted":true/);
+  });
+
+  it("include a Deployment that uses a Secret with a prefix", () => {
+    const spec = JSON.stringify(apps.cluster["/registry/deployments/shop/catalog"]?.["spec"]);
+    assert.match(spec, /"prefix":"CATALOG_","secretRef":\{"name":"catalog"\}/);
+  });
+});

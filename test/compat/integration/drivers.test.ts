@@ -30,10 +30,10 @@ function distinct(recordsOf: (recording: (typeof recordings)[number]) => string)
   }));
 }
 
-// The server's address and administrator, and the hashes of random passwords, differ in every recording.
+// The server's address and administrator, password hashes and login families differ in every recording.
 const stores = distinct(({ store }) => JSON.stringify({ ...store, identity: undefined }));
 const servers = distinct(({ databases }) =>
-  JSON.stringify(databases).replace(/(?<=SCRAM-SHA-256\$\d+:)[^']+/g, ""),
+  JSON.stringify(databases).replace(/(?<=SCRAM-SHA-256\$\d+:)[^']+|(?<=family\\":\\")\w+/g, ""),
 );
 
 // Each test restores the fixture, so that it never sees a record that the current driver has rewritten.
