@@ -589,13 +589,25 @@ for (const storeName of STORE_NAMES) {
       assert.equal(await hasChanges(restored, someSetting), false);
     });
 
-    if (storeName === "seaweedfs-4.18") {
-      it("removes the expiry of a deleted bucket of the same name with an empty lifecycleRules", async () => {
-        await destroy(await create(expiry(7)));
-        beginRun();
-        await create({ lifecycleRules: [] });
-        const { Rules = [] } = await s3Client(store).getBucketLifecycleConfiguration({ Bucket: name });
-        assert.deepEqual(Rules, []);
+    if (storeName.startsWith("seaweedfs")) {
+      it("keeps a deleted bucket's expiry only on 4.18, and not with an empty lifecycleRules", async () => {
+        /** The days of expiry in a bucket that is created after one of the same name was deleted. */
+        async function inheritedDays(settings?: Settings) {
+          await destroy(await create(expiry(7)));
+          beginRun();
+          const state = await create(settings);
+          const { Rules = [] } = await s3Client(store)
+            .getBucketLifecycleConfiguration({ Bucket: name })
+            .catch((error: unknown) => {
+              if (!(error instanceof Error) || error.name !== "NoSuchLifecycleConfiguration") throw error;
+              return { Rules: [] };
+            });
+          await destroy(state);
+          beginRun();
+          return Rules.map((rule) => rule.Expiration?.Days);
+        }
+        assert.deepEqual(await inheritedDays(), storeName === "seaweedfs-4.18" ? [7] : []);
+        assert.deepEqual(await inheritedDays({ lifecycleRules: [] }), []);
       });
     }
 
