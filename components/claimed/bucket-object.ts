@@ -1,11 +1,16 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { BucketObjects } from "../../provider/lifecycle/model";
-import type { BindingInputs, BucketClassCopy } from "../../provider/models/claimed/binding-state";
+import type {
+  BindingArgs,
+  BindingInputs,
+  BucketClassCopy,
+} from "../../provider/models/claimed/binding-state";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { BucketArgs } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
+import { retainedByClass } from "../kubernetes/class-policy";
 import { asInput, modelInputs, type ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames, type ArgumentPaths } from "../kubernetes/ignored-changes";
 import { validateInput } from "../kubernetes/validation";
@@ -84,6 +89,14 @@ export function snapshotClass(bucketClass: BucketClassValues): DeepInput<BucketC
   };
 }
 
+/** The binding's input for the class's present policy. A claim with its own policy has none. */
+export function inheritedPolicy(
+  { deletionPolicy: own }: DeletionArgs,
+  { deletionPolicy: classPolicy }: BucketClassValues,
+): Pick<BindingArgs, "classPolicy"> {
+  return own === undefined ? { classPolicy } : {};
+}
+
 /** The claim's own deletion policy, or else that of its class. */
 export function effectivePolicy(
   scope: ObjectScope,
@@ -118,7 +131,11 @@ export function claimBucket<Bucket extends pulumi.CustomResource>(
     driver: source.driver,
     name: resource.id,
     parameters: copy.parameters.apply((known) => known ?? {}),
-    deletionPolicy: effectivePolicy(scope, args, copy.deletionPolicy),
+    deletionPolicy: effectivePolicy(
+      scope,
+      args,
+      retainedByClass(source.bucketClass.deletionPolicy, copy.deletionPolicy),
+    ),
     ...(args.deletionPolicy === undefined ? {} : { ownDeletionPolicy: true }),
     ...select(args, ["protectData"]),
     objects: asInput<BucketObjects>({ ...modelInputs(scope), claim, bucket: object }),

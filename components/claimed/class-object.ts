@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import { declareClassPolicy } from "../kubernetes/class-policy";
 import { rejectInMode } from "../kubernetes/controller-mode";
 import {
   guardedResource,
@@ -74,6 +75,7 @@ export function writeBucketClass(
   }));
   const notices = { warnings, ...(scope.installation.mode === "controller" && { changeWarning }) };
   const className = writeClass(scope, args, kind, common, { deletionPolicy: policy }, notices);
+  declareClassPolicy(scope, kind.kind, className, policy);
   return { ...common, className, deletionPolicy: policy };
 }
 

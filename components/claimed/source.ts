@@ -7,6 +7,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { Lookup } from "../../provider/resources/kubernetes/lookup";
 import type { LiveClass } from "../../provider/run/current-classes";
 import { pick } from "../../provider/util/select";
+import { namedClassPolicy, retainedByClass } from "../kubernetes/class-policy";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { direct } from "../kubernetes/public-outputs";
 import {
@@ -94,11 +95,9 @@ export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucke
   const driverName = resolveDriverName(scope, { driver }, `cosi.${api.kinds.bucket.kind}`);
   const lookup = lookUp(scope, { ...target, name, driverName, triggers });
   if (existingName === undefined) {
-    return {
-      resource: lookup,
-      driver,
-      bucketClass: { ...classValues(lookup, name), deletionPolicy: lookup.deletionPolicy },
-    };
+    const declared = namedClassPolicy(scope, args.classKind, args.className);
+    const deletionPolicy = retainedByClass(declared, lookup.deletionPolicy);
+    return { resource: lookup, driver, bucketClass: { ...classValues(lookup, name), deletionPolicy } };
   }
   const bucketId = lookup.id.apply((id) => id.slice(id.indexOf("/") + 1));
   return {

@@ -26,8 +26,8 @@ export interface DeploymentClassArgs extends ClassDriverArgs, MetadataArgs, Clus
 }
 
 /**
- * A DeploymentClass (platform.plural.sh/v1alpha1). Changes do not affect existing deployments, which keep the values
- * they were created with.
+ * A DeploymentClass (platform.plural.sh/v1alpha1). Existing deployments keep the values they were created with, except
+ * that `Retain` reaches the requests without a policy of their own.
  *
  * @example
  * ```ts

@@ -10,6 +10,7 @@ import {
   bindingIgnorePaths,
   claimBucket,
   effectivePolicy,
+  inheritedPolicy,
   snapshotClass,
   type ClaimBucket,
 } from "../claimed/bucket-object";
@@ -63,7 +64,7 @@ export interface DeploymentRequestArgs extends MetadataArgs, ClusterArgs {
    * Whether deleting the request deletes the deployment: `Retain` or `Delete`. Overrides the class and changes in
    * place, without a driver call. Not allowed for an existing deployment, which is always retained.
    *
-   * @default the policy that the class had when the deployment was created
+   * @default the policy that the class had when the deployment was created, or `Retain` once the class has it
    */
   deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
@@ -168,6 +169,7 @@ export class DeploymentRequest extends ComponentResource {
           ? { existingDeploymentName: source.object.name }
           : {
               deploymentClass: snapshotClass(source.bucketClass),
+              ...inheritedPolicy(args, source.bucketClass),
               deploymentFields: {
                 deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
               },

@@ -211,7 +211,7 @@ export interface ObjectBucketClaimArgs
    * changes in place without a driver call. `Delete` is rejected for an existing bucket (`adopt`,
    * `onExistingBucket: "adopt"`, or a class that names a bucket).
    *
-   * @default the policy that the class had when the bucket was created
+   * @default the policy that the class had when the bucket was created; in direct mode, `Retain` once the class has it
    */
   reclaimPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**

@@ -2,11 +2,13 @@ import * as pulumi from "@pulumi/pulumi";
 import { AdoptedClaim } from "../../provider/models/objectbucket/adopted-claim";
 import { Claim } from "../../provider/models/objectbucket/claim";
 import { provisionerOfDriver } from "../../provider/models/objectbucket/class-parameters";
+import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../provider/models/objectbucket/names";
 import { ControlledObjectBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
-import type { ObjectScope } from "../kubernetes/custom-resource";
+import { namedClassPolicy } from "../kubernetes/class-policy";
+import { optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { objectNameInput, validateInput } from "../kubernetes/validation";
 import type { ObjectBucketClaimArgs } from "./claim-args";
@@ -65,6 +67,7 @@ export function declareClaim(
       ...scope.metadata,
       ...optionals,
       ...(storageClass === undefined ? {} : { storageClass: storageClass.copy() }),
+      ...(args.reclaimPolicy === undefined && { classPolicy: optional(classPolicyOf(scope, args)) }),
       storageClassName:
         storageClass?.className ?? objectNameInput(scope, "storageClassName", args.storageClassName),
       provisioner: resolveProvisioner(scope, args, driver),
@@ -88,6 +91,14 @@ export function declareClaim(
       dependsOn: [installation.crds, ...(storageClass === undefined ? [] : [storageClass])],
     },
   );
+}
+
+/** The present policy of the claim's class, if the program declares that class. */
+export function classPolicyOf(
+  scope: ObjectScope,
+  { storageClass, storageClassName }: ObjectBucketClaimArgs,
+): pulumi.Output<string | undefined> {
+  return storageClass?.reclaimPolicy ?? namedClassPolicy(scope, storageClassKind, storageClassName);
 }
 
 /** The provisioner that the claim's class must have. */

@@ -12,10 +12,12 @@ import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
 import { claimSettings } from "../claimed/claim-settings";
+import { retainedByClass } from "../kubernetes/class-policy";
 import { asInput, modelInputs, optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import { replaceableKey } from "../kubernetes/replaceable";
 import type { ObjectBucketClaimArgs } from "./claim-args";
+import { classPolicyOf } from "./claim-object";
 import { classFallback } from "./connection";
 import type { DeclaredClaim, Granted } from "./declared-claim";
 
@@ -44,6 +46,12 @@ function declareBucket(
     options.adopt || args.storageClass === undefined
       ? id.apply(({ isExisting, bucket }) => (isExisting ? bucket : undefined))
       : pulumi.unsecret(copy).apply(({ parameters }) => brownfieldBucketOf(parameters)?.bucketId);
+  const storedPolicy = pulumi
+    .all([pulumi.unsecret(copy), claim.takesBucket])
+    .apply(([{ parameters, reclaimPolicy }, takesBucket]): DeletionPolicy => {
+      const isRetained = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
+      return isRetained ? "Retain" : reclaimPolicy;
+    });
   return new DriverBucket(
     logicalName,
     {
@@ -61,13 +69,7 @@ function declareBucket(
       parametersChange:
         args.configChange === "resend" && args.onExistingBucket !== "adopt" ? "resend" : "refuse",
       deletionPolicy:
-        declared.policy ??
-        pulumi
-          .all([pulumi.unsecret(copy), claim.takesBucket])
-          .apply(([{ parameters, reclaimPolicy }, takesBucket]): DeletionPolicy => {
-            const isRetained = options.adopt || takesBucket || brownfieldBucketOf(parameters) !== undefined;
-            return isRetained ? "Retain" : reclaimPolicy;
-          }),
+        declared.policy ?? pulumi.unsecret(retainedByClass(classPolicyOf(scope, args), storedPolicy)),
       ...(args.onExistingBucket === "adopt" ? { nameAsId: true } : {}),
       ...select(args, ["protectData"]),
       ...(options.grantsAtCreate && args.revokeNotFound !== undefined

@@ -16,6 +16,7 @@ import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
 import { warnOfInvalidParameters } from "../claimed/class-warning";
 import { ComponentResource } from "../kubernetes/component-resource";
+import { declareClassPolicy } from "../kubernetes/class-policy";
 import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
   guardedResource,
@@ -92,7 +93,8 @@ export interface StorageClassArgs extends MetadataArgs, ClusterArgs, ModeArgs {
 
 /**
  * A StorageClass (storage.k8s.io/v1) for ObjectBucketClaims. The provisioner, parameters and policy are immutable,
- * so a change replaces the object. Existing claims keep the values they were created with.
+ * so a change replaces the object. Existing claims keep the values they were created with, except that in direct mode
+ * `Retain` reaches those without a policy of their own.
  *
  * @example New buckets
  * ```ts
@@ -159,6 +161,7 @@ export class StorageClass extends ComponentResource {
       }),
     });
     this.className = stableName(guard, args);
+    declareClassPolicy(scope, storageClassKind, this.className, this.reclaimPolicy);
     const fields = {
       provisioner: guard.remembered["provisioner"],
       reclaimPolicy: this.reclaimPolicy,

@@ -17,6 +17,7 @@ import {
   bindingIgnorePaths,
   claimBucket,
   effectivePolicy,
+  inheritedPolicy,
   snapshotClass,
   type ClaimBucket,
 } from "../claimed/bucket-object";
@@ -88,7 +89,7 @@ export interface BucketClaimArgs extends MetadataArgs, ClusterArgs, ModeArgs, Co
    * Whether deleting the claim deletes the bucket: `Retain` or `Delete`. Overrides the class and changes in place,
    * without a driver call. Not allowed for an existing bucket, which is always retained.
    *
-   * @default the policy that the class had when the bucket was created
+   * @default the policy that the class had when the bucket was created; in direct mode, `Retain` once the class has it
    */
   deletionPolicy?: pulumi.Input<Suggested<DeletionPolicy>>;
   /**
@@ -270,6 +271,7 @@ function directClaim(
         ? { existingBucketName: source.object.name }
         : {
             bucketClass: snapshotClass(source.bucketClass),
+            ...inheritedPolicy(args, source.bucketClass),
             bucketFields: {
               deletionPolicy: effectivePolicy(scope, args, source.bucketClass.deletionPolicy),
               protocols,

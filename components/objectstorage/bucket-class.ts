@@ -32,8 +32,8 @@ export interface BucketClassOptions extends Partial<ClassDriverArgs>, ModeArgs, 
 }
 
 /**
- * A BucketClass (objectstorage.k8s.io/v1alpha1). Changes do not affect existing buckets, which keep the values they
- * were created with.
+ * A BucketClass (objectstorage.k8s.io/v1alpha1). Existing buckets keep the values they were created with, except that
+ * in direct mode `Retain` reaches the claims without a policy of their own.
  *
  * @example
  * ```ts

@@ -7,7 +7,7 @@ import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorde
 import { keepTarget } from "../../kubernetes/target";
 import { BoundObject } from "../../lifecycle/bound-object";
 import { partialFailure } from "../../lifecycle/object-provider";
-import { warnIfClassChanged } from "../../lifecycle/class-edits";
+import { becomesRetained, warnIfClassChanged } from "../../lifecycle/class-edits";
 import { isUnusableCopy } from "../../lifecycle/invalid-class";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";
@@ -18,7 +18,7 @@ import { isRecord, isUnknown, sameValue } from "../../util/values";
 import {
   bindingInputKeys,
   bindingOutputs,
-  classSnapshot,
+  classCopies,
   isStatic,
   type BindingInputs,
   type BindingOutputs,
@@ -149,7 +149,8 @@ export function bindingProvider<Own extends object>(
   }
 
   return {
-    async check(olds, news) {
+    async check(olds, { classPolicy, ...given }) {
+      const news = given as Inputs;
       const failures = new CheckFailures();
       const { bucketClass, protectData } = news;
       ctx.records.declareProtection(olds.claim, protectData);
@@ -166,8 +167,7 @@ export function bindingProvider<Own extends object>(
         kubernetes: keepTarget(olds.kubernetes, news.kubernetes) ?? null,
         claim: keepUid(olds.claim, news.claim),
         // OS1-011, DEP-092: an existing bucket keeps the copy of its class that was taken at its creation.
-        bucketClass: classSnapshot(kept, news),
-        bucketFields: kept.bucketFields ?? news.bucketFields ?? null,
+        ...classCopies(kept, news, classPolicy),
       });
     },
 
@@ -191,7 +191,10 @@ export function bindingProvider<Own extends object>(
         replaces.length === 0 &&
         ctx.formerBuckets.warnOfKeptName(replaceable(olds), olds.bucketName, olds.formerBuckets);
       const isChanged =
-        hasWarned || isRecreated(olds.claim, news.claim) || !sameValue(olds.owner, news.owner);
+        hasWarned ||
+        isRecreated(olds.claim, news.claim) ||
+        !sameValue(olds.owner, news.owner) ||
+        becomesRetained(olds.bucketClass?.deletionPolicy, news.bucketClass?.deletionPolicy);
       return diffResult(olds, news, replaces, isChanged || (await isCorrected(olds, news)));
     },
 

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { withSecretCopy } from "../../lifecycle/class-edits";
+import { becomesRetained, withSecretCopy } from "../../lifecycle/class-edits";
 import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
 import type { FormerBucket } from "../../run/former-buckets";
@@ -31,6 +31,8 @@ export interface BindingInputs {
   bucketClass?: BucketClassCopy | null;
   /** Additional `spec` fields of the Bucket object, as of its creation. The bucket resource updates the policy. */
   bucketFields?: BucketFields | null;
+  /** The class's present policy, unless the claim has its own. `check` applies it to the snapshot; it is not stored. */
+  classPolicy?: string;
   /** Name of a static Bucket object. */
   existingBucketName?: string | null;
   /** @default true */
@@ -62,14 +64,19 @@ export function isStatic<T extends BindingInputs>(inputs: T): inputs is T & { ex
   return typeof inputs.existingBucketName === "string";
 }
 
-/** Editing or recreating a class does not change existing buckets, so the snapshot lasts as long as the name. */
-export function classSnapshot(
-  olds: Pick<BindingInputs, "bucketClass">,
-  news: Pick<BindingInputs, "bucketClass">,
-): BucketClassCopy | null {
+type ClassCopies = Pick<BindingInputs, "bucketClass" | "bucketFields">;
+
+/** The copies last as long as the class's name. Of the edits of a class, only `Retain` reaches them. */
+export function classCopies(olds: ClassCopies, news: ClassCopies, classPolicy: string | undefined) {
   const [before, now] = [olds.bucketClass, news.bucketClass];
   const isKept = isRecord(before) && isRecord(now) && before.name === now.name;
-  return withSecretCopy((isKept ? before : now) ?? null);
+  const bucketFields = olds.bucketFields ?? news.bucketFields ?? null;
+  if (!isKept || !becomesRetained(before.deletionPolicy, classPolicy))
+    return { bucketClass: withSecretCopy((isKept ? before : now) ?? null), bucketFields };
+  return {
+    bucketClass: withSecretCopy({ ...before, deletionPolicy: "Retain" }),
+    bucketFields: { ...bucketFields, deletionPolicy: "Retain" },
+  };
 }
 
 export function bindingOutputs(outputs: BindingOutputs): BindingOutputs {
@@ -100,4 +107,6 @@ export interface BindingArgs {
   resource: pulumi.Input<string>;
   /** @default true */
   protectData?: pulumi.Input<boolean> | undefined;
+  /** The class's present policy, unless the claim has its own. */
+  classPolicy?: pulumi.Input<string>;
 }

@@ -30,9 +30,7 @@ export function claimedModel(api: ClaimedApi, crds: readonly CustomResourceDefin
     requests: { bucket: kinds.claim.kind, access: kinds.access.kind },
     namesProvisioners: false,
     grantsAtCreate: false,
-    retentionAdvice:
-      `set the ${terms.claim}'s deletionPolicy to "Retain" and run pulumi up before this change (editing the class ` +
-      `changes no existing ${terms.bucket})`,
+    retentionAdvice: `set the ${terms.claim}'s deletionPolicy to "Retain" and run pulumi up before this change`,
     // During the move, the old claim's Bucket object still has the bucket's name.
     moveAdvice: (id) =>
       `declare a static ${kind} with existing${kind}Id: ${JSON.stringify(id)}, whose own name must differ from the ` +

@@ -20,7 +20,7 @@ export interface ClaimInputs {
   isDefaultName?: boolean | null;
   labels?: Record<string, string> | null;
   annotations?: Record<string, string> | null;
-  /** A snapshot of the class, preserved while the class name is unchanged. */
+  /** A snapshot of the class, preserved while the class name is unchanged. Only its policy can become `Retain`. */
   storageClass?: ClaimClass | null;
   storageClassName: string;
   /** The provisioner that the driver serves. Preserved with the class. */
@@ -49,6 +49,8 @@ export interface ClaimInputs {
   protectData?: boolean | null;
   /** The claim's own policy. `check` records it for this run; it is not stored. */
   reclaimPolicy?: string;
+  /** The present policy of the program's class, unless the claim has its own. It is not among the outputs. */
+  classPolicy?: string;
   /** Warnings about the inputs. */
   warnings?: string[] | null;
 }

@@ -14,7 +14,7 @@ import { diffResult } from "../../kubernetes/recorded";
 import { relink } from "../../kubernetes/relink";
 import { keepTarget } from "../../kubernetes/target";
 import type { ObjectWrite } from "../../kubernetes/writers";
-import { warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
+import { becomesRetained, warnIfClassChanged, withSecretCopy } from "../../lifecycle/class-edits";
 import { isUnusableCopy } from "../../lifecycle/invalid-class";
 import { type ArgsOf, objectProviderWithSteps } from "../../lifecycle/object-provider";
 import { blockedDeletion, recoveryAdvice, terminatingNotes } from "../../lifecycle/terminating";
@@ -120,7 +120,9 @@ export function createProvider(ctx: RunContext) {
         : recorded;
       const news = keepNames(olds, given);
       const inputs = keepRecorded(olds, news);
-      const policy = inputs.takesBucket ? "Retain" : (reclaimPolicy ?? given.storageClass?.reclaimPolicy);
+      const policy = inputs.takesBucket
+        ? "Retain"
+        : (reclaimPolicy ?? given.storageClass?.reclaimPolicy ?? given.classPolicy);
       ctx.records.declareClaim(given, olds, policy);
       warnIfClassChanged(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
       failures.validate("namespace", inputs.namespace, namespaceProblem);
@@ -202,6 +204,10 @@ export function createProvider(ctx: RunContext) {
         !sameValue(olds.protectData ?? true, news.protectData ?? true) ||
         // The bucket's policy depends on it.
         olds.takesBucket !== news.takesBucket ||
+        becomesRetained(
+          olds.storageClass?.reclaimPolicy,
+          isUnknown(news.classPolicy) ? "Retain" : news.classPolicy,
+        ) ||
         compared.some(
           (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
         );
@@ -225,7 +231,7 @@ export function createProvider(ctx: RunContext) {
       // A class read from the cluster is in the outputs, unless the create failed early.
       const storageClass = (await hasUnusableClass(olds))
         ? await correctedClass(ctx, client, news, readClaimId(id))
-        : (olds.storageClass ?? news.storageClass ?? null);
+        : withClassPolicy(olds.storageClass ?? news.storageClass ?? null, news);
       const inputs = {
         ...news,
         ...select(olds, ["formerBuckets"]),
@@ -313,9 +319,8 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
   const isSameClass = olds.storageClassName !== undefined && olds.storageClassName === news.storageClassName;
   const isSameClaim = sameValue([olds.namespace, olds.name], [news.namespace, news.name]);
   if (isSameClass) {
-    // OBC-039, OBC-088: editing or recreating a class does not change existing claims. A class read from the
-    // cluster is stored in the outputs only.
-    inputs.storageClass = isRecord(olds.storageClass) ? olds.storageClass : null;
+    // OBC-039, OBC-088: an existing claim keeps its snapshot. A class read from the cluster is stored in the outputs only.
+    inputs.storageClass = isRecord(olds.storageClass) ? withClassPolicy(olds.storageClass, news) : null;
     inputs.provisioner = olds.provisioner ?? news.provisioner;
   }
   if (isSameClass && isSameClaim) {
@@ -331,6 +336,12 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
   }
   inputs.storageClass = withSecretCopy(inputs.storageClass ?? null);
   return inputs;
+}
+
+function withClassPolicy(snapshot: ClaimClass | null, { classPolicy }: ClaimInputs): ClaimClass | null {
+  return snapshot !== null && becomesRetained(snapshot.reclaimPolicy, classPolicy)
+    ? { ...snapshot, reclaimPolicy: "Retain" }
+    : snapshot;
 }
 
 /** OBC-102: the names that two claims cannot share. */

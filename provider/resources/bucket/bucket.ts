@@ -125,7 +125,8 @@ export interface BucketArgs {
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * The class that the parameters and policy were copied from. The copy is kept until this name changes.
+   * The class that the parameters and policy were copied from. The copy is kept until this name changes,
+   * except that the policy can become `Retain`.
    *
    * @default none
    */
@@ -216,10 +217,7 @@ export class Bucket extends DynamicResource {
     this.driverName = driver.driverName;
     this.#driver = driver;
     this.#name = name;
-    // A bucket with `bucketClassName` keeps the policy that it first copied from the class, so a later `Retain` in the
-    // program does not apply and is not announced. The bucket of a claim, which has `objects`, is an exception.
-    if (args.bucketClassName === undefined || args.objects !== undefined)
-      announceRetain(name, this, args, opts);
+    announceRetain(name, this, args, opts);
   }
 
   /** @internal */

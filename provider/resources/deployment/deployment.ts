@@ -92,7 +92,8 @@ export interface DeploymentArgs extends DatabaseSettings {
    */
   readyTimeoutSeconds?: pulumi.Input<number>;
   /**
-   * The class that the parameters and policy were copied from. The copy is kept until this name changes.
+   * The class that the parameters and policy were copied from. The copy is kept until this name changes,
+   * except that the policy can become `Retain`.
    *
    * @default none
    */
@@ -171,9 +172,7 @@ export class Deployment extends DynamicResource {
     super("cosi", "Deployment", "deployment/provider", name, props, bucketReplacementOrder(args, opts));
     this.driverName = driver.driverName;
     this.#driver = driver;
-    // `check` keeps the policy of a named class, whatever the program says.
-    if (args.deploymentClassName === undefined || args.objects !== undefined)
-      announceRetain(name, this, args, opts);
+    announceRetain(name, this, args, opts);
   }
 
   /** @internal */

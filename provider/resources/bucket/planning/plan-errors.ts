@@ -87,16 +87,14 @@ export function replacedWhileMovingMessage(olds: StoredBucket, replaces: readonl
 }
 
 function retentionAdvice(
-  { driver, objects, bucketClassName, lostClaim = null }: StoredBucket,
+  { driver, objects, lostClaim = null }: StoredBucket,
   { isSameName }: { isSameName: boolean },
 ): string {
   const { object } = contractTerms(driver);
   if (lostClaim !== null) return "To keep the data, revert the change and run pulumi up --refresh first";
   if (objects !== undefined) return `To keep the data, ${modelNamed(objects.model).retentionAdvice}`;
   const renaming = isSameName ? `, which then needs another name for the new ${object}` : "";
-  return bucketClassName === undefined
-    ? `To keep the data, set deletionPolicy to "Retain" and run pulumi up before this change${renaming} (the old ${object} can then be adopted by its id)`
-    : `To keep the data, copy it out of the ${object} first (editing the class ${bucketClassName} changes no existing ${object})`;
+  return `To keep the data, set deletionPolicy to "Retain" and run pulumi up before this change${renaming} (the old ${object} can then be adopted by its id)`;
 }
 
 /**

@@ -5,6 +5,7 @@ import { decideDeletion, deletesData, storedFacts } from "../../../deletion/deci
 import { warnOfLongId } from "../../../driver/issued-fields";
 import { keepNameFromUid } from "../../../kubernetes/identity";
 import { ownedAccountOf } from "../../../lifecycle/bucket-account";
+import { becomesRetained } from "../../../lifecycle/class-edits";
 import { validateClass } from "../../../lifecycle/invalid-class";
 import { keepObjects } from "../../../lifecycle/objects";
 import { CheckFailures } from "../../../pulumi/check-failures";
@@ -99,10 +100,11 @@ function withStoredValues(ctx: RunContext, olds: Partial<BucketInputs>, news: Bu
   if (objects !== undefined) inputs.objects = objects;
   keepExisting(olds, inputs);
   const hasOwnPolicy = olds.ownDeletionPolicy === true || news.ownDeletionPolicy === true;
+  const takesPolicy = hasOwnPolicy || becomesRetained(olds.deletionPolicy, news.deletionPolicy ?? "Retain");
   const withAccount = knownContract(inputs.driver.contract)?.grantsAtCreate === true;
   keepClassCopy(olds, inputs, "bucketClassName", [
     "parameters",
-    ...(hasOwnPolicy ? [] : (["deletionPolicy"] as const)),
+    ...(takesPolicy ? [] : (["deletionPolicy"] as const)),
     // With cosi-2020-02, a claim's class also supplies the existing bucket and the access mode, so those are kept too.
     ...(withAccount && objects !== undefined
       ? (["accessMode", "bucketIdentifier", "existingBucketId"] as const)

@@ -18,7 +18,7 @@ export function policyInput({ objects }: Pick<BucketInputs, "objects">): string 
 }
 
 /**
- * Warns if a bucket keeps a policy that its class no longer has.
+ * Warns if a bucket keeps `Retain`, although its class now has `Delete`.
  *
  * @param news The program's inputs.
  * @param inputs The checked inputs, which keep the values that were copied from a class.
@@ -34,7 +34,7 @@ export function warnOfClassPolicy(
   const { objects, deletionPolicy: kept = "Retain", existingBucketId, ownDeletionPolicy } = inputs;
   if (existingBucketId !== undefined || ownDeletionPolicy === true) return;
   const wanted = (objects === undefined ? record : ctx.records.ofComponent(news.parent))?.policy;
-  if (wanted === undefined || wanted === kept || wanted === "unknown" || isUnknown(kept)) return;
+  if (wanted !== "Delete" || kept !== "Retain") return;
   const input = policyInput(news);
   const next =
     objects === undefined
@@ -43,8 +43,8 @@ export function warnOfClassPolicy(
   ctx.log.warn(
     object,
     name,
-    `keeps ${input} "${kept}", although its class now has "${wanted}". Editing a class does not change existing ` +
-      `${object}s. To apply the new policy, ${next}.`,
+    `keeps ${input} "${kept}", although its class now has "${wanted}", which applies only to new ${object}s. ` +
+      `To apply it to this one, ${next}.`,
   );
 }
 

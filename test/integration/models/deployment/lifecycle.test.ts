@@ -102,13 +102,9 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
     ]);
   });
 
-  it("is unaffected by edits to its classes, and the next update has no steps [DEP-092]", async () => {
+  it("is unaffected by edits to its classes' parameters, and the next update has no steps [DEP-092]", async () => {
     await flow.restart();
-    const edited = {
-      parameters: { tier: "2" },
-      accessParameters: { mode: "ro" },
-      deletionPolicy: "Retain" as const,
-    };
+    const edited = { parameters: { tier: "2" }, accessParameters: { mode: "ro" } };
     await run(edited);
     const unchanged = await stack.state();
     // The fault would fail the first create, update or delete.

@@ -296,9 +296,9 @@ describe("external changes and program edits to a claim (object bucket claims)",
     assert.deepEqual(harness.workflow.driver.rpcs(), []);
   });
 
-  it("keeps the class values from when the claim was created [OBC-039] [OBC-088]", async () => {
+  it("keeps the class parameters from when the claim was created [OBC-039] [OBC-088]", async () => {
     const edited = harness.edited(stack, name, {
-      storageClass: { reclaimPolicy: "Retain", parameters: { tier: "iron" } },
+      storageClass: { parameters: { tier: "iron" } },
     });
     assertSucceeded(await edited.up());
     assert.deepEqual(harness.workflow.driver.rpcs(), []);

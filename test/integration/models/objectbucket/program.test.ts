@@ -226,7 +226,7 @@ export const secretAccessKey = photos.secretAccessKey;
 
   it("replaces only the class when the class is edited [OBC-039]", async () => {
     workflow.driver.forget();
-    edited({ tier: "iron", policy: "Retain" });
+    edited({ tier: "iron" });
     const { code, text } = await stack.run(["preview"], await classPreviewEnvironment());
     assert.equal(code, 0, text);
     const changed = text.split("\n").filter((line) => /^\s*(~|\+-|\+|-)\s/.test(line));

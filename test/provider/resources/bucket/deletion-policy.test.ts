@@ -46,11 +46,12 @@ describe("the deletion policy of a bucket with a class", () => {
     assert.deepEqual(driver.rpcs(), ["Create"]);
   });
 
-  it("ignores later class changes if inherited [OS1-011]", async () => {
+  it("takes a later Retain from its class, but no later Delete [OS1-011]", async () => {
     const { outputs } = await bucket.create(inputs);
-    const { inputs: checked } = await bucket.check(outputs, { ...inputs, deletionPolicy: "Retain" });
-    assert.equal(checked["deletionPolicy"], "Delete");
-    assert.deepEqual(await bucket.diff(outputs, checked), { changes: false, replaces: [] });
+    const retained = await bucket.update(outputs, { ...inputs, deletionPolicy: "Retain" });
+    const { inputs: checked } = await bucket.check(retained, inputs);
+    assert.equal(checked["deletionPolicy"], "Retain");
+    assert.deepEqual(await bucket.diff(retained, checked), { changes: false, replaces: [] });
   });
 
   it("keeps the bucket after a change to Retain", async () => {

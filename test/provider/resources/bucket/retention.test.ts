@@ -247,14 +247,14 @@ describe("data retention of a Bucket", () => {
     assert.match(await plan(olds, retained), /empty bucket.*\(id eu\/photos\) is retained/);
   });
 
-  it("warns if bucketClassName overrides the policy, with advice that works", async () => {
-    const olds = await deployed({ bucketClassName: "gold" });
-    const text = await plan(olds, { bucketClassName: "gold", deletionPolicy: "Retain" });
-    assert.match(text, /keeps deletionPolicy "Delete".*remove bucketClassName/);
-    const updated = await bucket.update(olds, program({ deletionPolicy: "Retain" }));
+  it("warns if bucketClassName keeps Retain, with advice that works", async () => {
+    const olds = await deployed({ bucketClassName: "gold", deletionPolicy: "Retain" });
+    const text = await plan(olds, { bucketClassName: "gold", deletionPolicy: "Delete" });
+    assert.match(text, /keeps deletionPolicy "Retain".*remove bucketClassName/);
+    const updated = await bucket.update(olds, program({ deletionPolicy: "Delete" }));
     beginRun();
     await bucket.delete(updated);
-    assert.equal(fake.buckets.size, 1);
+    assert.equal(fake.buckets.size, 0);
   });
 
   it("reports two resources with one backend id, at create and in later previews", async () => {
