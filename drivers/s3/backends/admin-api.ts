@@ -1,6 +1,7 @@
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
 import { isRecord, tryParseRecord } from "../../../provider/util/values";
+import { warnCaller } from "../../common/calls/call-warnings";
 import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { NotFromStoreError } from "../core/endpoint-faults";
@@ -14,6 +15,17 @@ export interface AdminRequest {
   readonly query?: Readonly<Record<string, string>>;
   readonly body?: string | Buffer | undefined;
 }
+
+interface AdminResponse {
+  readonly status: number;
+  /** The headers of these names, or empty. */
+  readonly server: string;
+  readonly date: string;
+  readonly received: Buffer;
+}
+
+/** Stores accept 5 to 15 minutes. */
+const MAX_SKEW_MS = 4 * 60_000;
 
 /** SigV4 with the administrator's keys, a bearer token, or none. */
 type Authentication = "sigv4" | { readonly token: string } | "anonymous";
@@ -83,44 +95,74 @@ export class AdminApi {
     throw new NotFromStoreError(this.endpoint, path);
   }
 
-  #send(
-    { method, path, query = {}, body }: AdminRequest,
-    accept: (status: number) => boolean,
-  ): Promise<{ status: number; server: string; received: Buffer }> {
-    return traced(this.log, `${method} ${path}`, this.endpoint, async () => {
-      const { config } = this.store.s3;
-      const { protocol, hostname, host, port } = new URL(this.endpoint);
-      const headers: Record<string, string> = { host };
-      if (Buffer.isBuffer(body)) headers["content-type"] = "application/octet-stream";
-      if (typeof this.authentication === "object")
-        headers["authorization"] = `Bearer ${this.authentication.token}`;
-      const unsigned = {
-        method,
-        protocol,
-        hostname,
-        path,
-        query,
-        headers,
-        body,
-        ...(port === "" ? {} : { port: Number(port) }),
-      };
-      const signingDate = new Date(Date.now() + config.systemClockOffset);
-      const request =
-        this.authentication === "sigv4"
-          ? await (await config.signer()).sign(unsigned, { signingDate })
-          : unsigned;
-      // It stays out of the signature, because a proxy may drop it.
-      if (method === "PUT" || method === "POST")
-        request.headers["content-length"] = String(Buffer.byteLength(body ?? ""));
-      const { response } = (await config.requestHandler.handle(request)) as {
-        response: { statusCode: number; headers: Record<string, string>; body: Readable };
-      };
-      const received = await buffer(response.body);
-      if (!accept(response.statusCode))
-        throw new AdminError(response.statusCode, String(received), this.errorFormat);
-      return { status: response.statusCode, server: response.headers["server"] ?? "", received };
+  #send(request: AdminRequest, accept: (status: number) => boolean): Promise<AdminResponse> {
+    return traced(this.log, `${request.method} ${request.path}`, this.endpoint, async () => {
+      const response = await this.#sendAtStoreTime(request);
+      if (!accept(response.status))
+        throw new AdminError(response.status, String(response.received), this.errorFormat);
+      return response;
     });
   }
+
+  /**
+   * A store rejects a signature with a wrong time, and MinIO reports that as a missing permission. As the SDK does for S3,
+   * this signs a rejected request again with the time of the store's response.
+   */
+  async #sendAtStoreTime(request: AdminRequest): Promise<AdminResponse> {
+    const { config } = this.store.s3;
+    const known = config.systemClockOffset;
+    const response = await this.#sendOnce(request, known);
+    const offset = Date.parse(response.date) - Date.now();
+    const isSkewed = Math.abs(offset - known) > MAX_SKEW_MS;
+    if (this.authentication !== "sigv4" || !isDenial(response) || !isSkewed) return response;
+    const repeated = await this.#sendOnce(request, offset);
+    if (isDenial(repeated)) return repeated;
+    config.systemClockOffset = offset;
+    warnCaller(
+      "The store rejected a request because its clock differs from that of the machine that runs the driver. The " +
+        "driver now uses the store's time. Correct the clock that is wrong.",
+    );
+    return repeated;
+  }
+
+  async #sendOnce(
+    { method, path, query = {}, body }: AdminRequest,
+    clockOffset: number,
+  ): Promise<AdminResponse> {
+    const { config } = this.store.s3;
+    const { protocol, hostname, host, port } = new URL(this.endpoint);
+    const headers: Record<string, string> = { host };
+    if (Buffer.isBuffer(body)) headers["content-type"] = "application/octet-stream";
+    if (typeof this.authentication === "object")
+      headers["authorization"] = `Bearer ${this.authentication.token}`;
+    const unsigned = {
+      method,
+      protocol,
+      hostname,
+      path,
+      query,
+      headers,
+      body,
+      ...(port === "" ? {} : { port: Number(port) }),
+    };
+    const signingDate = new Date(Date.now() + clockOffset);
+    const request =
+      this.authentication === "sigv4"
+        ? await (await config.signer()).sign(unsigned, { signingDate })
+        : unsigned;
+    // It stays out of the signature, because a proxy may drop it.
+    if (method === "PUT" || method === "POST")
+      request.headers["content-length"] = String(Buffer.byteLength(body ?? ""));
+    const { response } = (await config.requestHandler.handle(request)) as {
+      response: { statusCode: number; headers: Record<string, string>; body: Readable };
+    };
+    const { server = "", date = "" } = response.headers;
+    return { status: response.statusCode, server, date, received: await buffer(response.body) };
+  }
+}
+
+function isDenial({ status }: AdminResponse): boolean {
+  return status === 401 || status === 403;
 }
 
 /** A member of a response object, or undefined. */

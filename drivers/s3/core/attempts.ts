@@ -1,5 +1,5 @@
 import type { S3ClientConfig } from "@aws-sdk/client-s3";
-import { kindOf } from "./store-error";
+import { isClockSkew, kindOf } from "./store-error";
 
 /** A client's retry configuration. */
 export type Attempts = Pick<S3ClientConfig, "maxAttempts" | "retryStrategy">;
@@ -21,7 +21,7 @@ export const ONCE: Attempts = {
 };
 
 function isRejected(error: unknown): boolean {
-  return ["unauthenticated", "permission-denied"].includes(kindOf(error));
+  return isClockSkew(error) || ["unauthenticated", "permission-denied"].includes(kindOf(error));
 }
 
 function attempt(count: number): { getRetryCount: () => number; getRetryDelay: () => number } {

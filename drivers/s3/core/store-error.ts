@@ -6,6 +6,8 @@ import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import { shorten } from "../../common/text";
 
+const CLOCK_SKEW = "RequestTimeTooSkewed";
+
 /** Error kinds by S3, IAM or admin API code, without the inconsistently used suffix `Exception`. */
 const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
   Object.entries({
@@ -44,6 +46,7 @@ const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
       "MethodNotAllowed",
       "PermanentRedirect",
       "AuthorizationHeaderMalformed",
+      CLOCK_SKEW,
     ],
     "permission-denied": ["AccessDenied", "AllAccessDisabled", "AccountProblem"],
     unauthenticated: [
@@ -56,7 +59,6 @@ const KIND_BY_CODE: ReadonlyMap<string, ErrorKind> = new Map(
       "ExpiredToken",
       "InvalidToken",
       "TokenRefreshRequired",
-      "RequestTimeTooSkewed",
       "NotSignedUp",
       "OptInRequired",
     ],
@@ -133,6 +135,11 @@ function isIamQuota(error: unknown): boolean {
 /** SeaweedFS's default. Its code is that of a missing permission. */
 export function isReadOnlyIam(error: unknown): boolean {
   return error instanceof Error && error.message.includes("IAM write operations are disabled");
+}
+
+/** True if the store has rejected a request because of the time in its signature. */
+export function isClockSkew(error: unknown): boolean {
+  return codeOf(error) === CLOCK_SKEW;
 }
 
 /** Garage has the same code for a key that it cannot authenticate and for a missing permission. */
@@ -253,6 +260,8 @@ const ADVICE: Partial<Record<ErrorKind, string>> = {
 
 /** Names the setting where a store's defaults cause the error. @param request - see {@link traced}. */
 function adviceFor(error: unknown, request: string): string {
+  if (isClockSkew(error))
+    return "; correct the clock of the machine that runs the driver, or that of the store";
   const kind = kindOf(error);
   if (kind === "permission-denied" && /^\w+ \/admin\/(user|bucket) /.test(request)) {
     return (

@@ -1,5 +1,6 @@
 import { readFile } from "node:fs/promises";
 import type { S3ServiceException as S3Error } from "@aws-sdk/client-s3";
+import { fieldAt } from "../../../kubernetes/fields";
 import { errorText } from "../../../util/error-text";
 import { environmentProxy } from "../../../util/proxy-environment";
 import { signOnlyRequiredHeaders } from "../../../util/signed-headers";
@@ -44,7 +45,7 @@ export interface ProbeResult {
 
 const timeoutMilliseconds = 10_000;
 
-/** Lists at most one object, in a single request. HeadBucket would not do: its errors have no code. */
+/** Lists at most one object, and retries only if the clock was wrong. HeadBucket would not do: its errors have no code. */
 export async function probeBucket(target: ProbeTarget, timeout = timeoutMilliseconds): Promise<ProbeResult> {
   // Loaded on demand, because most programs never probe.
   const { S3Client, ListObjectsV2Command, S3ServiceException } = await import("@aws-sdk/client-s3");
@@ -67,8 +68,12 @@ export async function probeBucket(target: ProbeTarget, timeout = timeoutMillisec
     });
     signOnlyRequiredHeaders(client);
     const list = new ListObjectsV2Command({ Bucket: target.bucket, Prefix: target.prefix, MaxKeys: 1 });
-    const { Name } = await client.send(list, {
-      abortSignal: AbortSignal.timeout(timeout),
+    const s3 = client;
+    const send = () => s3.send(list, { abortSignal: AbortSignal.timeout(timeout) });
+    const { Name } = await send().catch((error: unknown) => {
+      // The SDK has corrected its clock by the store's response.
+      if (fieldAt(error, "$metadata", "clockSkewCorrected") !== true) throw error;
+      return send();
     });
     // Status 200 alone proves nothing, because a proxy's login page has it too. A real listing names the bucket.
     return Name === undefined
