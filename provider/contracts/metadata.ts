@@ -15,6 +15,12 @@ export const noOwner = "none";
  */
 export const requestMetadata = "pulumi-cosi-request";
 
+/**
+ * A random ID that all attempts of one create or grant share. The bundled drivers choose one secret for them, so that a
+ * request that arrives after its retry does not end the new key. Other drivers ignore it.
+ */
+export const callMetadata = "pulumi-cosi-call";
+
 /** Request header of a grant, with a {@link Succession} as JSON. Only the bundled drivers use it. */
 export const successionMetadata = "pulumi-cosi-succession-bin";
 

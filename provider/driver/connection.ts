@@ -197,6 +197,7 @@ export class Connection implements Caller {
         driverName: target.driverName,
         contract: this.#settings.contract,
         attempt: retries.begin(),
+        callId: retries.callId,
         owner: target.owner,
         stackOwners: target.stackOwners,
         requiresRecord: target.requiresRecord,

@@ -18,6 +18,7 @@ import {
 import { errorText } from "../../../provider/util/error-text";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
+import { withCallId } from "./call-id";
 import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
 import { withIssuedKey } from "./issued-key";
@@ -111,8 +112,9 @@ export class Calls {
       });
       const trailers = new Metadata();
       const writes = new StoreWrites();
+      const handle = () => this.#handle(call, request, metadata, trailers);
       const work = writes
-        .track(() => withIssuedKey(metadata, () => this.#handle(call, request, metadata, trailers)))
+        .track(() => withCallId(metadata, () => withIssuedKey(metadata, handle)))
         .finally(() => {
           if (this.driverWarning !== undefined)
             trailers.set(driverWarningMetadata, Buffer.from(this.driverWarning));

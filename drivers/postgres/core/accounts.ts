@@ -3,6 +3,7 @@ import type { Succession } from "../../../provider/contracts/metadata";
 import { warnCaller } from "../../common/calls/call-warnings";
 import { UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
+import { GrantSecrets } from "../../common/grant-secrets";
 import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
 import { quote, shorten } from "../../common/text";
@@ -18,6 +19,7 @@ import { disableLogin, enableLogin, terminateSessions } from "./login";
 import { copyRecordsAdvice, lacksRecords } from "./missing-records";
 import { checkRoleName, requireNameInDatabase } from "./names";
 import { withPreparedHint } from "./prepared";
+import { requireDropped } from "./read-back";
 import { grantMembership } from "./privileges";
 import { reassignOwned, reassignToRest, releaseElsewhere, releaseHere, type RoleRemoval } from "./reassign";
 import { formatRecord, requireSame, type AccountRecord } from "./record";
@@ -52,6 +54,8 @@ export interface Grant {
 
 /** Manages accounts. Each is a login role with access to one database. */
 export class Accounts {
+  readonly #passwords = new GrantSecrets(newPassword);
+
   constructor(
     private readonly server: Server,
     private readonly deployments: Deployments,
@@ -98,7 +102,7 @@ export class Accounts {
           ? familyOf(found.record)
           : chooseFamily({ ...requested, roleKey }, old?.record, succession);
       const record = { ...requested, roleKey, family };
-      const password = newPassword();
+      const { secret: password, issued } = this.#passwords.choose(account);
       const verifier = await this.server.passwordValue(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);
@@ -114,6 +118,7 @@ export class Accounts {
         warnCaller(...warnings.slice(0, MAX_WARNINGS).map((warning) => shorten(warning, MAX_WARNING)));
       };
       await (exists ? updateExisting("the account", "reset its password", toDriverError, write) : write());
+      issued();
       const role = stableRoles(record).access;
       return { accountId: account, password, ...(role !== undefined && { role }) };
     });
@@ -151,6 +156,7 @@ export class Accounts {
       });
       // Catches a session that was still authenticating.
       await terminateSessions(session, role.oid);
+      await requireDropped(session, this.driver, accountId);
     });
   }
 

@@ -19,6 +19,7 @@ import {
   requireConsistentRights,
   requireSupported,
 } from "./parameters";
+import { AccountKeptError } from "./read-back";
 import { requireRecordForGrant } from "./required-record";
 import { rollBack } from "./roll-back";
 import { isRejection, kindOf, toDriverError } from "./store-error";
@@ -255,11 +256,11 @@ export class Accounts {
     } catch (error) {
       if (!isRejection(error)) throw error;
       // The missing permission may be one that only the full removal needs.
-      throw await rollBack(
-        error,
-        user,
-        users.remove(user).catch(() => users.removeUnused(user)),
-      );
+      const removal = users.remove(user).catch((failure: unknown) => {
+        if (failure instanceof AccountKeptError) throw failure;
+        return users.removeUnused(user);
+      });
+      throw await rollBack(error, user, removal);
     }
   }
 

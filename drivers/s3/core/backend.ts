@@ -154,7 +154,7 @@ export interface UserStore {
   narrow(user: string, permissions: readonly Permission[]): Promise<void>;
   /** Creates a key and revokes all earlier keys. The user keeps its present rights. */
   resetKey(user: string, permissions: readonly Permission[]): Promise<AccessKey>;
-  /** Deletes a user with its keys and permissions. A missing user is no error. */
+  /** Deletes a user with its keys and permissions, and reads it back with `requireRevoked`. A missing user is no error. */
   remove(user: string): Promise<void>;
   /** True if an access key ID is one of the user's own. */
   hasKey(user: string, keyId: string): Promise<boolean>;

@@ -7,6 +7,7 @@ import { withoutOwnSocket, type Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import {
+  callMetadata,
   driverWarningMetadata,
   expectedOwnersMetadata,
   formerStoreMetadata,
@@ -39,6 +40,8 @@ export interface AttemptSettings {
   readonly stackOwners?: readonly string[] | undefined;
   readonly requiresRecord?: readonly string[] | undefined;
   readonly request?: string | undefined;
+  /** The same for all attempts of a call. */
+  readonly callId?: string | undefined;
   /** Absent if the call is not for a resource. */
   readonly store?: StoreScope | undefined;
   readonly timeoutMilliseconds: number;
@@ -123,6 +126,7 @@ function metadataOf({
   stackOwners,
   requiresRecord,
   request,
+  callId,
   store,
 }: AttemptSettings): Readonly<Record<string, string>> {
   const binary = (value: object) => Buffer.from(JSON.stringify(value)).toString("base64");
@@ -130,6 +134,7 @@ function metadataOf({
     ...(owner === undefined ? {} : { [ownerMetadata]: owner }),
     ...(owner !== undefined && store?.origin ? { [originMetadata]: store.origin } : {}),
     ...(owner !== undefined && store?.succession ? { [successionMetadata]: binary(store.succession) } : {}),
+    ...(owner !== undefined && callId !== undefined ? { [callMetadata]: callId } : {}),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
     ...(store === undefined
       ? {}

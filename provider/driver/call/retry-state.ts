@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, ContractTerms, UnaryMethod } from "../../contracts/contract";
 import { codeName, leavesOutcomeUnknown, recoveryOf, rpcName } from "./codes";
@@ -24,6 +25,8 @@ const maximumCauseLength = 300;
 
 /** Tracks the attempts of one call, decides whether to retry, and builds the final error. */
 export class RetryState {
+  /** Tells the driver that the attempts belong together. */
+  readonly callId = randomUUID();
   readonly #method: Method;
   readonly #target: CallTarget;
   readonly #budgetSeconds: number;

@@ -1,5 +1,5 @@
 import * as grpc from "@grpc/grpc-js";
-import { ownerMetadata, requestMetadata } from "../../../provider/contracts/metadata";
+import { callMetadata, ownerMetadata, requestMetadata } from "../../../provider/contracts/metadata";
 import { paths } from "../cosi-v1alpha1";
 import { FakeDriver, type Answer } from "../fake-driver";
 
@@ -83,7 +83,7 @@ export class RpcProxy {
 /** The metadata set by the package, without transport headers. */
 function ownMetadata(metadata: Readonly<Record<string, unknown>>): grpc.Metadata {
   const own = new grpc.Metadata();
-  for (const key of [ownerMetadata, requestMetadata]) {
+  for (const key of [callMetadata, ownerMetadata, requestMetadata]) {
     const value = metadata[key];
     if (typeof value === "string") own.set(key, value);
   }

@@ -17,6 +17,8 @@ export interface StoreDriver {
   grant(bucket: string, name: string, parameters?: Params, owner?: string): Promise<Grant>;
   /** The secrets of the administrator and of all grants that appear in the driver's output. */
   loggedSecrets(): string[];
+  /** See {@link FaultProxy.delivered}. */
+  delivered(): Promise<unknown>;
   stop(): Promise<void>;
 }
 
@@ -59,6 +61,7 @@ export async function startStoreDriver(
       return key;
     },
     loggedSecrets: () => secrets.filter((secret) => (driver.stdout + driver.stderr).includes(secret)),
+    delivered: () => Promise.all(proxies.map((proxy) => proxy.delivered())),
     async stop() {
       client.close();
       await driver.stop("SIGKILL");

@@ -2,6 +2,7 @@ import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } f
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { command } from "../../../common/text";
 import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
+import { requireRevoked } from "../../core/read-back";
 import type { Store } from "../../core/store";
 import { isUnroutedRequest, rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
 import { type Tags, TAG } from "../../core/tags";
@@ -161,7 +162,12 @@ export class CephUsers implements UserStore {
 
   async remove(user: string): Promise<void> {
     const uid = (await this.api.userPrefix()) === "" ? plainUserName(user) : (await this.#find(user))?.uid;
-    if (uid !== undefined) await unlessGone(this.api.call("DELETE", "user", { uid }));
+    if (uid === undefined) return;
+    await unlessGone(this.api.call("DELETE", "user", { uid }));
+    await requireRevoked(user, async () => {
+      const info = await unlessGone(this.api.call("GET", "user", { uid }));
+      return info !== undefined && !member(info, "suspended") && list(member(info, "keys")).length > 0;
+    });
   }
 
   async removeUnused(user: string): Promise<void> {

@@ -4,6 +4,7 @@ import { DriverError } from "../../../common/driver-error";
 import { command, quote } from "../../../common/text";
 import type { AccessKey, Permission, UserStore } from "../../core/backend";
 import { tryKey } from "../../core/key-probe";
+import { requireRevoked } from "../../core/read-back";
 import type { Store } from "../../core/store";
 import { TAG } from "../../core/tags";
 import { accountUserName } from "../../core/user-names";
@@ -27,6 +28,11 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
     const keys = await keysOf(user);
     const issued = keys.find(({ id }) => id === issuedKeyId(user));
     return issued ?? keys.find(({ record }) => TAG.driver in record) ?? keys[0];
+  };
+  const revoke = async (user: string, keys: readonly GarageKey[]) => {
+    await api.deleteKeys(keys);
+    const isDeleted = ({ id }: GarageKey) => keys.some((key) => key.id === id);
+    if (keys.length > 0) await requireRevoked(user, async () => (await keysOf(user)).some(isDeleted));
   };
   return {
     recordOf: async (user) => (await mainKey(user))?.record,
@@ -87,11 +93,14 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
       }
     },
     resetKey: async (user) => resetKey(api, await ownKeys(user)),
-    remove: async (user) => api.deleteKeys(await ownKeys(user, "keysOnAnyNode")),
+    remove: async (user) => revoke(user, await ownKeys(user, "keysOnAnyNode")),
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
     hasKey: async (user, keyId) => (await keysOf(user)).some(({ id }) => id === keyId),
     removeUnrecorded: async (user, keyId) =>
-      api.deleteKeys((await keysOf(user)).filter(({ id }) => id === keyId)),
+      revoke(
+        user,
+        (await keysOf(user)).filter(({ id }) => id === keyId),
+      ),
     async removalStep(user) {
       // The caller masks the ID of its key. Garage also takes a name, and rejects one that several keys have.
       const key = await mainKey(user);

@@ -12,6 +12,7 @@ import { type Tags, TAG, withoutTag } from "../../core/tags";
 import { type Trust, trustIn } from "../../core/trust";
 import type { BackendContext } from "../context";
 import { decodeRecord, encodeRecord } from "../record-text";
+import { readBackRemoval } from "./read-back";
 import { findProvider, trustPolicy } from "./trust-policy";
 
 /** In characters, on AWS and Ceph. */
@@ -91,7 +92,7 @@ export class IamRoles implements RoleStore {
 
   /** The role holds the record, so it is deleted last. */
   async remove(role: string): Promise<void> {
-    const { store, recent } = this.context;
+    const { config, store, recent } = this.context;
     const found = await this.#find(role);
     if (found === undefined) return;
     const removeAll = async () => {
@@ -111,6 +112,7 @@ export class IamRoles implements RoleStore {
       );
     }
     recent.forget(role);
+    await readBackRemoval(config, role, async () => (await this.#find(role)) !== undefined);
   }
 
   async #find(role: string): Promise<IamRole | undefined> {

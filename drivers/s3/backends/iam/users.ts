@@ -43,6 +43,7 @@ import {
   serviceAccounts,
 } from "./extras";
 import { putUserPolicy, userPolicy } from "./policy";
+import { readBackRemoval } from "./read-back";
 
 const POLICY_NAME = "cosi-access";
 
@@ -310,6 +311,9 @@ export class IamUsers implements UserStore {
     } catch (error) {
       throw isDeleteConflict(error) ? keptUser(user, error) : error;
     }
+    await readBackRemoval(this.config, user, async () =>
+      ((await unlessGone(this.#keys(user))) ?? []).some(({ Status }) => Status !== "Inactive"),
+    );
   }
 
   async removeUnused(user: string): Promise<void> {

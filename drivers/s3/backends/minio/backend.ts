@@ -3,11 +3,13 @@ import { isRecord, withoutNulls } from "../../../../provider/util/values";
 import { GetBucketLocationCommand } from "@aws-sdk/client-s3";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
+import { GrantSecrets } from "../../../common/grant-secrets";
 import { command, quote } from "../../../common/text";
 import type { Access, AccessKey, Backend, Permission, UserState, UserStore } from "../../core/backend";
+import { requireRevoked } from "../../core/read-back";
 import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
-import type { Tags } from "../../core/tags";
+import { type Tags, TAG } from "../../core/tags";
 import { plainUserName } from "../../core/user-names";
 import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
 import { member } from "../admin-api";
@@ -100,6 +102,7 @@ class MinioUsers implements UserStore {
   /** The users whose own policy is the spare one. Every change of an account reads its record first, which updates this. */
   readonly #spare = new Set<string>();
   readonly #extras: MinioExtras;
+  readonly #secrets = new GrantSecrets(() => randomBytes(20).toString("hex"));
 
   constructor(
     private readonly api: MinioApi,
@@ -135,7 +138,8 @@ class MinioUsers implements UserStore {
   async create(user: string, record: Tags): Promise<boolean> {
     // MinIO overwrites an existing policy without an error.
     if ((await this.#recordIn(this.#policyName(user))) !== undefined) return false;
-    await this.setRecord(user, record);
+    // An account gets its record with its permissions. A separate request could arrive late, and would erase them.
+    if (!(TAG.account in record)) await this.setRecord(user, record);
     return true;
   }
 
@@ -168,10 +172,12 @@ class MinioUsers implements UserStore {
 
   async issueKey(user: string, access: Access): Promise<AccessKey> {
     const name = plainUserName(user);
+    const { secret, issued } = this.#secrets.choose(name);
     await this.setPermissions(user, [access], access.record);
-    const key = await this.#putUser(name, "enabled");
+    await this.#putUser(name, secret, "enabled");
     await this.#assignPolicy(name, this.#policyName(user));
-    return key;
+    issued();
+    return { id: name, secret };
   }
 
   async inspect(user: string, permissions: readonly Permission[]): Promise<UserState | undefined> {
@@ -205,15 +211,17 @@ class MinioUsers implements UserStore {
   async resetKey(user: string): Promise<AccessKey> {
     const status = member(await this.#infoOf(user), "status");
     if (typeof status !== "string") throw new DriverError("not-found", "the store has no such user");
-    return this.#putUser(plainUserName(user), status);
+    const name = plainUserName(user);
+    const { secret, issued } = this.#secrets.choose(name);
+    await this.#putUser(name, secret, status);
+    issued();
+    return { id: name, secret };
   }
 
   /** An existing user keeps its policies. */
-  async #putUser(name: string, status: string): Promise<AccessKey> {
-    const secret = randomBytes(20).toString("hex");
+  async #putUser(name: string, secret: string, status: string): Promise<void> {
     const body = await this.#encrypted({ secretKey: secret, status });
     await this.api.call("PUT", "add-user", { accessKey: name }, body).catch(explainLdap);
-    return { id: name, secret };
   }
 
   #infoOf(user: string): Promise<unknown> {
@@ -232,9 +240,18 @@ class MinioUsers implements UserStore {
     return new Map(await Promise.all(policies));
   }
 
+  /** The record stays as long as the user does, so that a retry still finds the account to be the driver's. */
   async remove(user: string): Promise<void> {
-    await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
+    await this.#deleteUser(user);
     await this.removeUnused(user);
+  }
+
+  async #deleteUser(user: string): Promise<void> {
+    await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
+    await requireRevoked(user, async () => {
+      const info = await this.#infoOf(user);
+      return info !== undefined && member(info, "status") !== "disabled";
+    });
   }
 
   async removeUnused(user: string): Promise<void> {
@@ -247,7 +264,7 @@ class MinioUsers implements UserStore {
 
   async removeUnrecorded(user: string): Promise<void> {
     const name = plainUserName(user);
-    await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: name }));
+    await this.#deleteUser(user);
     if (!this.#spare.has(user)) return;
     warnCaller(
       `The key is revoked. Its policy was overwritten in the store, and is retained because other users may have ` +

@@ -6,14 +6,22 @@ import { type Answer, type StoreRequest, storeError } from "./fake-store";
 
 /**
  * How the proxy handles a request: forward it, fail it without forwarding, forward it and drop the response, delay
- * it until a promise resolves, or respond in the store's place.
+ * it until a promise resolves, respond in the store's place, or fail it and forward it later.
  */
-export type ProxyAction = "pass" | "refuse" | "lose reply" | Promise<void> | Answer;
+export type ProxyAction =
+  | "pass"
+  | "refuse"
+  | "lose reply"
+  | Promise<void>
+  | Answer
+  | { readonly deliverAfter: Promise<unknown> };
 
 /** A fault-injecting proxy between driver and store. */
 export interface FaultProxy {
   readonly endpoint: string;
   actionFor: (request: StoreRequest) => ProxyAction;
+  /** Resolves once the store has responded to all requests with `deliverAfter`. */
+  delivered(): Promise<unknown>;
   stop(): Promise<void>;
 }
 
@@ -23,6 +31,7 @@ const FAULT: Answer = storeError(500, "InternalError", "injected");
 export async function startFaultProxy(storeEndpoint: string): Promise<FaultProxy> {
   const proxy: Pick<FaultProxy, "actionFor"> = { actionFor: () => "pass" };
   const { hostname, port } = new URL(storeEndpoint);
+  const late: Promise<unknown>[] = [];
   const listener: RequestListener = (message, response) => {
     void buffer(message).then(async (body) => {
       const { method = "", url = "", rawHeaders } = message;
@@ -41,6 +50,13 @@ export async function startFaultProxy(storeEndpoint: string): Promise<FaultProxy
       if (typeof fate === "object" && "status" in fate) {
         const length = { "content-length": Buffer.byteLength(fate.body) };
         response.writeHead(fate.status, { ...length, ...fate.headers }).end(fate.body);
+        return;
+      }
+      if (typeof fate === "object" && "deliverAfter" in fate) {
+        fail();
+        const deliver = () =>
+          once(forward({ hostname, port, method, path: url, headers: rawHeaders }).end(body), "response");
+        late.push(fate.deliverAfter.then(deliver));
         return;
       }
       await fate;
@@ -62,6 +78,7 @@ export async function startFaultProxy(storeEndpoint: string): Promise<FaultProxy
   const address = server.address() as AddressInfo;
   return Object.assign(proxy, {
     endpoint: `http://127.0.0.1:${address.port}`,
+    delivered: () => Promise.all(late),
     stop: async () => {
       server.closeAllConnections();
       server.close();

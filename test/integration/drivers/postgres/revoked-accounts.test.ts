@@ -67,6 +67,43 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     }
   });
 
+  it("fails the revoke if the login is still there afterwards", async () => {
+    const login = await core.grant(await core.deployment());
+    let isDropped = false;
+    core.fixture.proxy.actionFor = (statement) => {
+      const restores = isDropped && statement.includes("pg_terminate_backend");
+      isDropped = !restores && (isDropped || statement.startsWith("DROP ROLE"));
+      if (!restores) return "pass";
+      core.fixture.proxy.actionFor = () => "pass";
+      return admin
+        .query(`CREATE ROLE "${login.user}" LOGIN PASSWORD '${login.password}'`)
+        .then(() => undefined);
+    };
+    assert.match(await core.revoke(login), /^failed-precondition: .*can still log in/);
+    await admin.queryAs({ ...login, database: "postgres" }, "SELECT 1");
+  });
+
+  it("gives a grant the password of its failed attempt, and the next grant another", async () => {
+    const [database, user] = [await core.deployment(), admin.name()];
+    const grant = async () => ({
+      ...(await core.driver.accounts.grant(database, user, new Map())),
+      database,
+      user,
+    });
+    const stored = async () =>
+      (await admin.query(`SELECT rolpassword FROM pg_authid WHERE rolname = '${user}'`))[0];
+    core.fixture.proxy.actionFor = (statement) => (statement === "COMMIT" ? "lost after" : "pass");
+    await assert.rejects(grant());
+    core.fixture.proxy.restore();
+    core.fixture.proxy.actionFor = () => "pass";
+    const late = String((await stored())?.["rolpassword"]);
+    const first = await grant();
+    await admin.query(`ALTER ROLE "${user}" PASSWORD '${late}'`);
+    await admin.queryAs(first, "SELECT 1");
+    await admin.queryAs(await grant(), "SELECT 1");
+    await assert.rejects(admin.queryAs(first, "SELECT 1"), { code: "28P01" });
+  });
+
   // The first commits between two attempts, the second during an attempt.
   for (const beginning of ["ROLLBACK", "DROP OWNED"]) {
     it(`keep their data if a superuser creates them during the revoke, as late as ${beginning} [DEP-027]`, async () => {

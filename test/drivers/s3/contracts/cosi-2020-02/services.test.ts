@@ -333,6 +333,7 @@ describe("cosi-2020-02 of the S3 driver, on a fake store", () => {
         "ListAccessKeys",
         "ListUserPolicies",
         "DeleteUser",
+        "ListAccessKeys",
       ]);
     });
 

@@ -251,7 +251,7 @@ describe("cosi-2020-07 of the S3 driver, on a fake store", () => {
     await client.revoke("photos", { permissions: access });
     assert.deepEqual(
       store.requests.slice(length).map(({ action }) => action),
-      ["ListUserTags", "GetUserPolicy", "ListAccessKeys", "ListUserPolicies", "DeleteUser"],
+      ["ListUserTags", "GetUserPolicy", "ListAccessKeys", "ListUserPolicies", "DeleteUser", "ListAccessKeys"],
     );
   });
 
