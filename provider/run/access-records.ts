@@ -136,8 +136,15 @@ export type DeclaredGrant = Partial<GrantedRights> & {
 export interface AdoptedKey {
   /** Its ID and its secret. */
   readonly parts: readonly string[];
-  /** @param consequence A sentence for the error. @throws RejectedError if the store rejects the key. */
-  readonly requireAccepted: (consequence: string) => Promise<void>;
+  /**
+   * @param consequence A sentence for the error.
+   * @param overwritten The values that its parts would overwrite.
+   * @throws RejectedError if the store rejects the key.
+   */
+  readonly requireAccepted: (
+    consequence: string,
+    overwritten: readonly (string | undefined)[],
+  ) => Promise<void>;
 }
 
 /** The store's last response to an adopted key. `isRejected` is `undefined` if the response proves nothing. */

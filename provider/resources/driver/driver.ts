@@ -153,10 +153,10 @@ export interface DriverArgs {
    */
   largeFields?: pulumi.Input<boolean>;
   /**
-   * Tries each S3 key against the store after a grant, after a revoke and on refresh. No object is written. A new key in
-   * `existingAccount` that the store rejects then always fails the update.
+   * Tries each S3 key against the store after a grant, after a revoke and on refresh. No object is written. `false` turns
+   * off every such request, also the trial of a key in `existingAccount`.
    *
-   * @default false
+   * @default A key is tried only where a wrong result would otherwise go unnoticed.
    */
   verifyCredentials?: pulumi.Input<boolean>;
 }

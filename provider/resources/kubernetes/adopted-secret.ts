@@ -158,9 +158,11 @@ export async function requireWorkingSuccessor(
     live !== "" &&
     own[name] === undefined &&
     key?.parts.some((part) => hasValue(content.data[name] ?? "", part) && !hasValue(live, part));
-  if (!Object.entries(decoded(secretFormat, found)).some(hasOtherKey)) return;
+  const entries = Object.entries(decoded(secretFormat, found));
+  if (!entries.some(hasOtherKey)) return;
   await key?.requireAccepted(
     `Secret ${pathOf(content)} has another key, which adoptSecret has not overwritten.`,
+    key.parts.map((part) => entries.find(([name]) => content.data[name] === part)?.[1]),
   );
 }
 

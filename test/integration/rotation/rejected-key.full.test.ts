@@ -32,7 +32,7 @@ describe("a key in existingAccount that MinIO rejects, with the Pulumi CLI", fun
       const before = await observe();
       for (const secretName of ["photos", "another-secret"]) {
         stack.write(program(secretName, wrongKey));
-        assertCode(await stack.fail(["up", "--yes"]), "KeyRejected", "still accepts the old key");
+        assertCode(await stack.fail(["up", "--yes"]), "KeyRejected", "InvalidAccessKeyId");
         assert.deepEqual(await observe(), before);
       }
       stack.write(program("photos"));

@@ -143,11 +143,33 @@ describe("a key in existingAccount that MinIO rejects [DATA-014] [DATA-015]", fu
     assert.equal((await secret())["SECRET"], key.secretAccessKey);
   });
 
-  it("only warns if the adopted Secret has no other key", async () => {
-    const data = { AWS_ACCESS_KEY_ID: unknown.accessKeyId, AWS_SECRET_ACCESS_KEY: "", AWS_REGION: "other" };
-    await stack.cluster().createSecret("staging", "photos", data);
-    assertCode(await up(app(`adoptSecret: true, ${pasted(unknown)}`)), "KeyRejected");
+  it("stops a first deployment, unless the Driver has verifyCredentials: false", async () => {
+    await assertStops(app(pasted(unknown)));
+    const trusting = `new cosi.Driver("trusting", { command: ["cosi-driver-s3"], verifyCredentials: false })`;
+    await up(app(pasted(unknown)).replace("driver,", `driver: ${trusting},`));
     assert.equal((await secret())["AWS_SECRET_ACCESS_KEY"], unknown.secretAccessKey);
+  });
+
+  it("stops a malformed key ID, for which the store has another error", async () => {
+    const key = await newKey("own");
+    await up(app(pasted(key)));
+    const malformed = app(pasted({ ...key, accessKeyId: "own,own" }));
+    await assertStops(malformed);
+    await assertStops(malformed, { replace: "cosi:BucketAccess::photos" });
+    assert.ok(await secretWorks());
+  });
+
+  it("stops an unchanged key that the store rejects when the access gets another bucket", async () => {
+    const access = (bucket: string, key: Key) => `
+      const [photos, scans] = ["photos", "scans"].map((id) => new cosi.AppBucket("of-" + id, { namespace, driver, existingBucketId: id }));
+      new cosi.AppBucketAccess("photos", { namespace, bucket: ${bucket}, ${pasted(key)} });`;
+    await stack.store().createBucket("scans");
+    const key = await newKey("own");
+    await up(access("photos", key));
+    await stack.store().deleteAccount("own");
+    await assertStops(access("scans", key));
+    await up(access("scans", await newKey("other", "scans")));
+    assert.ok(await secretWorks("scans"));
   });
 
   it("replaces a leaked key with the variable that the error names, and then stops no later update", async () => {
@@ -161,10 +183,10 @@ describe("a key in existingAccount that MinIO rejects [DATA-014] [DATA-015]", fu
     );
   });
 
-  it("is adopted with a warning after the old key was deleted, and a narrow key without one", async () => {
+  it("stops after the old key was deleted too, and passes a narrow key", async () => {
     await up(app(pasted(await newKey("old"))));
     await stack.store().deleteAccount("old");
-    assertCode(await up(app(pasted(unknown))), "KeyRejected", "InvalidAccessKeyId");
+    await assertStops(app(pasted(unknown)));
     assert.doesNotMatch(await up(app(pasted(await newKey("narrow", "elsewhere")))), /KeyRejected/);
     await assertStops(app(pasted(unknown)));
   });

@@ -1,5 +1,7 @@
 // Tries the S3 key of `existingAccount` at the store, before a Secret gets it or a replacement deletes the old key.
 import type { GrantedCredentials } from "../../../contracts/credentials/reader";
+import { storeScope } from "../../../driver/call/store-scope";
+import { s3Location } from "../../../driver/s3-settings";
 import { annotationOf, readSecret } from "../../../keys/live-secret";
 import { ownedKeys } from "../../../kubernetes/adoption";
 import { decoded, secretFormat } from "../../../kubernetes/data-object-format";
@@ -9,13 +11,14 @@ import { pathOf } from "../../../kubernetes/object";
 import { resourceAnnotation } from "../../../kubernetes/ownership";
 import type { AdoptedKey } from "../../../run/access-records";
 import type { RunContext } from "../../../run/context";
-import { withCode } from "../../../util/errors";
 import { containsUnknown, sameValue, tryParseRecord } from "../../../util/values";
+import { isOtherDriver } from "../../driver/driver-reference";
 import { withStoreAddress } from "./adopted-address";
 import { adopted, adoptedAccount, withCheckedAccount } from "./existing-account";
 import type { AccessInputs, CheckedInputs } from "../inputs";
 import { KeyVerifier, overrideVariable } from "../checking/key-verifier";
 import { keyIn } from "../credentials/login";
+import { storeSetting } from "../credentials/store-address";
 import { checked, type AccessOutputs } from "../state";
 
 type MaybeKey = GrantedCredentials | null | undefined;
@@ -24,10 +27,10 @@ type MaybeKey = GrantedCredentials | null | undefined;
 type Previous = AccessInputs & Partial<Pick<AccessOutputs, "granted">>;
 
 /**
- * Tries the key if it is new or has changed, and warns if the store rejects it.
+ * Tries the key if it is new or has changed, or if its bucket or store has.
  *
  * @param previous The state entry that the access had before this update.
- * @throws RejectedError if the rejected key would replace a working one, or the Driver has `verifyCredentials`.
+ * @throws RejectedError if the store rejects the key.
  */
 export async function tryNewKey(
   ctx: RunContext,
@@ -35,21 +38,27 @@ export async function tryNewKey(
   previous: Previous | undefined,
 ): Promise<void> {
   const key = s3KeyOf(inputs);
+  if (key === undefined) return;
   const stored = previous && (previous.granted ?? adoptedAccount(previous)?.granted);
-  if (key === undefined || sameValue(key, keyIn(stored ?? null))) return;
-  const rejection = await rejectionOf(ctx, inputs);
-  if (rejection === undefined) return;
-  const isOldKeyValid =
-    (previous !== undefined && (await isAccepted(ctx, checked(ctx, previous), stored))) ||
-    (await isAccepted(ctx, inputs, await keyInOwnSecret(ctx, inputs)));
-  if (isOldKeyValid)
-    throw rejectedError(inputs, rejection, "It still accepts the old key, which was not replaced.");
-  if (ctx.drivers.current(inputs.driver).verifyCredentials === true)
-    throw rejectedError(inputs, rejection, "The Driver has verifyCredentials, so the key was not adopted.");
-  const text =
-    `The store rejects the key in existingAccount (${rejection}), so workloads cannot use it. ` +
-    "Correct existingAccount and run pulumi up.";
-  ctx.log.warn("access", inputs.logicalName, withCode("KeyRejected", text));
+  const isSameKey = sameValue(key, keyIn(stored ?? null));
+  if (previous !== undefined && isSameKey && !hasMoved(previous, inputs)) return;
+  const oldKey = async () => (isSameKey ? undefined : (stored ?? keyInOwnSecret(ctx, inputs)));
+  await requireAccepted(ctx, inputs, oldKey, "The key was not handed out.");
+}
+
+/** True if the access now has another bucket, or its Driver another store. New credentials of the Driver do not count. */
+function hasMoved(before: AccessInputs, after: AccessInputs): boolean {
+  const placeOf = ({ bucketId, driver }: AccessInputs) => [
+    bucketId,
+    s3Location(driver.s3),
+    storeSetting(driver, "endpoint"),
+  ];
+  const isAcceptedStore = storeScope.getStore()?.formerStore !== undefined;
+  return (
+    isAcceptedStore ||
+    isOtherDriver(before.driver, after.driver) ||
+    !sameValue(placeOf(before), placeOf(after))
+  );
 }
 
 /**
@@ -80,10 +89,13 @@ export function adoptedKeyOf(ctx: RunContext, inputs: AccessInputs): AdoptedKey 
   return (
     key && {
       parts: [key.keyId, key.secret],
-      async requireAccepted(consequence) {
-        const rejection = await rejectionOf(ctx, checked(ctx, inputs));
-        if (rejection !== undefined) throw rejectedError(inputs, rejection, consequence);
-      },
+      requireAccepted: (consequence, [id, secret]) =>
+        requireAccepted(
+          ctx,
+          checked(ctx, inputs),
+          () => Promise.resolve(s3Key(ctx, id, secret)),
+          consequence,
+        ),
     }
   );
 }
@@ -95,13 +107,25 @@ function s3KeyOf(inputs: AccessInputs) {
   return { keyId, secret };
 }
 
-/** The store's response if it rejects the key. `undefined` if the key works, or nothing proves otherwise. */
-async function rejectionOf(ctx: RunContext, inputs: CheckedInputs): Promise<string | undefined> {
-  return (await verifierOf(ctx, inputs, adoptedAccount(inputs)?.granted))?.lastingRejection();
-}
-
-async function isAccepted(ctx: RunContext, access: CheckedInputs, key: MaybeKey): Promise<boolean> {
-  return (await (await verifierOf(ctx, access, key))?.isAccepted()) ?? false;
+/**
+ * @param oldKey The key that workloads have so far.
+ * @param consequence A sentence for the error.
+ */
+async function requireAccepted(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  oldKey: () => Promise<MaybeKey>,
+  consequence: string,
+): Promise<void> {
+  const verifier = await verifierOf(ctx, inputs, adoptedAccount(inputs)?.granted);
+  const rejection = await verifier?.lastingRejection(async () => verifierOf(ctx, inputs, await oldKey()));
+  if (rejection === undefined) return;
+  throw new RejectedError(
+    "KeyRejected",
+    `The store rejects the key in existingAccount of access ${inputs.logicalName} (${rejection}). ${consequence} ` +
+      "Correct existingAccount and run pulumi up. To use this key anyway, for example because the old one has leaked, " +
+      `set ${overrideVariable}=false for that update.`,
+  );
 }
 
 async function verifierOf(ctx: RunContext, access: CheckedInputs, granted: MaybeKey) {
@@ -126,16 +150,11 @@ async function keyInOwnSecret(ctx: RunContext, inputs: CheckedInputs): Promise<M
     stringAt(tryParseRecord(own("BucketInfo") ?? ""), "spec", "secretS3", name);
   const accessKeyID = own("AWS_ACCESS_KEY_ID") ?? inBucketInfo("accessKeyID");
   const accessSecretKey = own("AWS_SECRET_ACCESS_KEY") ?? inBucketInfo("accessSecretKey");
-  if (accessKeyID === null || accessSecretKey === null) return null;
-  ctx.log.secrets.remember(accessSecretKey);
-  return { protocol: "S3", secrets: { accessKeyID, accessSecretKey } };
+  return s3Key(ctx, accessKeyID, accessSecretKey);
 }
 
-function rejectedError({ logicalName }: AccessInputs, rejection: string, consequence: string): RejectedError {
-  return new RejectedError(
-    "KeyRejected",
-    `The store rejects the key in existingAccount of access ${logicalName} (${rejection}). ${consequence} ` +
-      `Correct existingAccount and run pulumi up. To use this key anyway, for example because the old one has leaked, ` +
-      `set ${overrideVariable}=false for that update.`,
-  );
+function s3Key(ctx: RunContext, accessKeyID?: string | null, accessSecretKey?: string | null): MaybeKey {
+  if (!accessKeyID || !accessSecretKey) return null;
+  ctx.log.secrets.remember(accessSecretKey);
+  return { protocol: "S3", secrets: { accessKeyID, accessSecretKey } };
 }

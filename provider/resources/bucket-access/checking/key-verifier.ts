@@ -71,8 +71,7 @@ export class KeyVerifier {
    * only for the bundled driver, and only if this machine runs it.
    */
   static triesAdopted(ctx: RunContext, reference: DriverReference): boolean {
-    const isAllowed =
-      ctx.drivers.current(reference).verifyCredentials === true || runsBundledDriver(ctx, reference);
+    const isAllowed = ctx.drivers.current(reference).verifyCredentials ?? runsBundledDriver(ctx, reference);
     return isAllowed && process.env[overrideVariable] !== "false";
   }
 
@@ -128,29 +127,48 @@ export class KeyVerifier {
   /**
    * Returns the store's response if it still rejects the key after the time in which it may activate one. All accesses
    * with this key share one trial.
+   *
+   * @param findOld The key that it replaces. It is needed only if the store's response proves nothing by itself.
    */
-  async lastingRejection(): Promise<string | undefined> {
+  async lastingRejection(findOld: () => Promise<KeyVerifier | undefined>): Promise<string | undefined> {
     const { ctx, access, targets } = this;
     const id = digest(targets.map((target) => ({ ...target, bucket: "", prefix: "" })));
     const trial = ctx.keyTrials.get(id) ?? this.awaitActivation();
     ctx.keyTrials.set(id, trial);
     const { isRejected, detail } = await trial;
+    const failure = isRejected === undefined ? await this.lastingFailureBeside(await findOld()) : undefined;
+    if (failure !== undefined) return `${failure}, although the same request succeeds with the old key`;
     if (isRejected === undefined && ctx.drivers.current(access.driver).verifyCredentials === true)
       this.warn("KeyUnverified", `Could not verify the key (${detail}).`);
     return isRejected === true ? detail : undefined;
   }
 
-  /** True if the store knows the key, even if the key may not list the bucket. */
-  async isAccepted(): Promise<boolean> {
-    return rejectsKey(await this.probe()) === false;
+  /**
+   * Stores have many responses to a malformed key. Whatever the response, a request that keeps succeeding with the old key
+   * and failing with this one shows that the key is the cause. Missing rights do not count.
+   */
+  private async lastingFailureBeside(old: KeyVerifier | undefined): Promise<string | undefined> {
+    const deadline = Date.now() + this.limited(activationSeconds) * 1000;
+    for (let delay = 100; (await old?.probe())?.outcome === "accepted"; delay = Math.min(delay * 2, 2000)) {
+      const result = await this.probe();
+      if (rejectsKey(result) === false) break;
+      if (Date.now() >= deadline) return result.detail;
+      if (delay === 100) this.announceActivation();
+      await sleep(Math.min(delay, deadline - Date.now()));
+    }
+    return undefined;
+  }
+
+  private announceActivation(): void {
+    const wait = `waiting up to ${this.limited(activationSeconds)} s for the store to accept the key in existingAccount`;
+    this.ctx.log.progress(`access ${this.access.logicalName}: ${wait}`);
   }
 
   private async awaitActivation(): Promise<KeyTrial> {
     let isAnnounced = false;
     const isPending = (result: ProbeResult) => {
       if (rejectsKey(result) !== true) return false;
-      const wait = `waiting up to ${this.limited(activationSeconds)} s for the store to accept the key in existingAccount`;
-      if (!isAnnounced) this.ctx.log.progress(`access ${this.access.logicalName}: ${wait}`);
+      if (!isAnnounced) this.announceActivation();
       isAnnounced = true;
       return true;
     };

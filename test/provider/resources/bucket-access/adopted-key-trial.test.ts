@@ -31,6 +31,7 @@ const withoutProof = {
   proxyDown: [502, "Bad Gateway"],
   loginPage: [200, "<html><body>Sign in</body></html>"],
   noBucket: [404, error("NoSuchBucket")],
+  malformedForR2: [400, error("InvalidArgument")],
   reset: [0, ""],
 } as const;
 const responses = {
@@ -105,35 +106,61 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     });
   }
 
-  it("adopts a narrow key, and one about which the response proves nothing, after one request", async () => {
+  it("adopts a narrow key after one request", async () => {
     const stack = await deploy("works");
-    const ids = ["narrow", ...Object.keys(withoutProof)];
-    for (const id of ids) {
-      await stack.up(key(id));
-      assert.deepEqual([stack.outputs["accessKeyId"], stack.warnings], [id, []]);
+    await stack.up(key("narrow"));
+    assert.deepEqual(
+      [stack.outputs["accessKeyId"], stack.warnings, requests],
+      ["narrow", [], ["works", "narrow"]],
+    );
+  });
+
+  for (const id of Object.keys(withoutProof)) {
+    it(`takes ${id} for a rejection only if the same request succeeds with the old key`, async () => {
+      const stack = await deploy("works");
+      await assert.rejects(stack.up(key(id)), errorWith("KeyRejected", "succeeds with the old key"));
+      override = () => id as Response;
+      for (const passing of [stack, await deploy(id)]) {
+        await passing.up(key(id));
+        assert.deepEqual([passing.outputs["accessKeyId"], passing.warnings], [id, []]);
+      }
+    });
+  }
+
+  it("adopts a key whose failure ends, or spreads to the old key", async () => {
+    for (const later of ["works", "proxyDown"] as const) {
+      override = () => undefined;
+      const stack = await deploy("works", { retryBudgetSeconds: 120 });
+      requests = [];
+      override = () => (requests.length > 3 ? later : undefined);
+      await stack.up(key("malformedForR2"));
+      assert.equal(stack.outputs["accessKeyId"], "malformedForR2");
     }
-    assert.deepEqual(requests, ["works", ...ids]);
   });
 
-  it("keeps a narrow key too", async () => {
-    await assert.rejects((await deploy("narrow")).up(key("unknown")), errorWith("KeyRejected", "old key"));
+  it("stops for a rejected key although no old key is known to work", async () => {
+    await assert.rejects(deploy("unknown"), errorWith("KeyRejected", "InvalidAccessKeyId"));
+    for (const old of ["narrow", "proxyDown"])
+      await assert.rejects((await deploy(old)).up(key("badSignature")), errorWith("KeyRejected"));
   });
 
-  it("only warns if no old key is known to work", async () => {
-    const first = await deploy("unknown");
-    assertCode(first.warnings.join(), "KeyRejected", "InvalidAccessKeyId");
-    for (const stack of [first, await deploy("proxyDown")]) {
-      await stack.up(key("badSignature"));
-      assertCode(stack.warnings.join(), "KeyRejected", "SignatureDoesNotMatch");
-      assert.equal(stack.outputs["accessKeyId"], "badSignature");
-    }
-  });
-
-  it("stops for any rejected key with verifyCredentials, and warns of one that it cannot verify", async () => {
+  it("warns with verifyCredentials of a key that it cannot verify", async () => {
     const settings = { verifyCredentials: true };
-    await assert.rejects(deploy("unknown", settings), errorWith("KeyRejected", "verifyCredentials"));
     assertCode((await deploy("proxyDown", settings)).warnings.join(), "KeyUnverified");
     assert.deepEqual((await deploy("narrow", settings)).warnings, []);
+  });
+
+  it("sends nothing with verifyCredentials: false", async () => {
+    const stack = await deploy("unknown", { verifyCredentials: false });
+    assert.deepEqual([stack.outputs["accessKeyId"], stack.warnings, requests], ["unknown", [], []]);
+  });
+
+  it("tries an unchanged key when the Driver gets another address, but not other credentials", async () => {
+    const stack = await deploy("works");
+    override = () => "unknown";
+    const driverWith = (s3: object) => ({ driver: program("", { s3 })["driver"] });
+    await stack.up(driverWith({ endpoint, accessKeyId: "other", secretAccessKey: "other-secret" }));
+    await assert.rejects(stack.up(driverWith({ endpoint: `${endpoint}/moved` })), errorWith("KeyRejected"));
   });
 
   it("tries a key with a vendor's driver only under verifyCredentials", async () => {
@@ -184,7 +211,7 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     const news = await check(inputs, "badSignature");
     await assert.rejects(
       plugin.update(ctx, kind, id, { inputs, outputs }, news),
-      errorWith("KeyRejected", "old key"),
+      errorWith("KeyRejected", "SignatureDoesNotMatch"),
     );
   });
 

@@ -90,7 +90,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "existingAccount has a mistyped key": {
-    error: /\[KeyRejected\] .*still accepts the old key/,
+    error: /\[KeyRejected\] .*The key was not handed out/,
     applies: ({ stack }) =>
       stack.program.buckets
         .flatMap(accessesOf)
