@@ -16,6 +16,7 @@ import { errorText } from "../../util/error-text";
 import { select } from "../../util/select";
 import { plain, sameValue } from "../../util/values";
 import { identifyAccess } from "../../run/resource-id";
+import { requireOtherKey } from "../same-key";
 import {
   grantAccess,
   grantNewAccount,
@@ -388,9 +389,9 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
   const isRetry = options.isRetry === true || earlierAttempt;
   const account =
     existing ??
-    (await grantNewAccount(ctx, inputs, { earlierAttempt: isRetry }, lifecycle).catch((error: unknown) =>
-      recordFailedGrant(ctx, inputs, lifecycle, error),
-    ));
+    (await grantNewAccount(ctx, inputs, { earlierAttempt: isRetry }, lifecycle)
+      .then((granted) => withOtherKey(ctx, inputs, granted))
+      .catch((error: unknown) => recordFailedGrant(ctx, inputs, lifecycle, error)));
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
     warnOfSameAccount(ctx, inputs, account, ctx.accesses.of(inputs).replaced);
@@ -462,6 +463,18 @@ async function recordFailedGrant(
   const text =
     "Its finalizer could not be removed, so the resource stays in the state as failed. Run pulumi destroy to remove it.";
   throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
+}
+
+function withOtherKey(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): KnownAccount {
+  const { rotation, authenticationType } = inputs;
+  // The credentials of a role hold no key, and may be the same for all accounts.
+  const login = authenticationType === "IAM" ? [] : loginOf(account.granted);
+  requireOtherKey(ctx.accesses.of(inputs).replaced?.account, {
+    rotation,
+    accountId: account.accountId,
+    login,
+  });
+  return account;
 }
 
 function warnOfSameAccount(

@@ -40,6 +40,7 @@ import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
+import { requireOtherKey } from "../same-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
@@ -138,12 +139,17 @@ class Lifecycle {
       generation,
       ready: false,
     };
-    return {
-      id,
-      outs: await this.#finish(observer, id, { ...state, ...grantedClassOf(inputs, source) }, object, {
-        origin,
-      }),
-    };
+    const outs = await this.#finish(observer, id, { ...state, ...grantedClassOf(inputs, source) }, object, {
+      origin,
+    });
+    // The object stays in the cluster, where a retry resumes it and the removal of the access deletes it.
+    const { login = [] } = account.record.current?.credentials ?? {};
+    const key = { rotation: inputs.rotation, accountId: outs.accountId ?? "", login };
+    requireOtherKey(account.record.replaced?.account, {
+      ...key,
+      object: describe(this.model.kind, object.metadata),
+    });
+    return { id, outs };
   }
 
   async update(id: string, olds: ControlledOutputs, news: ControlledInputs): Promise<ControlledOutputs> {

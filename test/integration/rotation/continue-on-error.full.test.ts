@@ -162,17 +162,18 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     });
   }
 
-  it("completes with a driver that has one shared key, reports that nothing was rotated, and revokes nothing in use", async () => {
+  it("fails with a driver that has one shared key, revokes nothing in use, and passes a revert", async () => {
     const stack = await claimed("static");
     gives(() => ({ accessKeyID: "SHAREDSTATICKEY1", accessSecretKey: "shared/static+s3cr3t" }));
     await stack.succeed(up, { TRIGGER: "1" });
     flow.driver.forget();
     const { code, text } = await stack.run(up, { TRIGGER: "2" });
-    assert.equal(code, 0, text);
-    assert.match(text, /same credentials.*nothing was rotated/);
+    assert.notEqual(code, 0, text);
+    assert.match(text, /\[KeyStillValid\]/);
     assert.deepEqual(flow.driver.rpcs(), ["grant"]);
-    await stack.succeed(["preview", "--refresh", "--expect-no-changes"], { TRIGGER: "2" });
-    await stack.succeed(destroy, { TRIGGER: "2" });
+    await stack.succeed(up, { TRIGGER: "1" });
+    await stack.succeed(["preview", "--refresh", "--expect-no-changes"], { TRIGGER: "1" });
+    await stack.succeed(destroy, { TRIGGER: "1" });
     assert.deepEqual(live(), []);
   });
 

@@ -28,6 +28,18 @@ export function keyOf(outputs: Readonly<Record<string, unknown>>): BucketKey {
   };
 }
 
+/** The key in the Secret of an `AppBucket`. */
+export function keyInSecret(data: Readonly<Record<string, string>>): BucketKey {
+  const text = (name: string) => data[name] ?? assert.fail(`The Secret has no ${name}.`);
+  return {
+    endpoint: text("AWS_ENDPOINT_URL_S3"),
+    region: text("AWS_REGION"),
+    bucket: text("BUCKET_NAME"),
+    accessKeyId: text("AWS_ACCESS_KEY_ID"),
+    secretAccessKey: text("AWS_SECRET_ACCESS_KEY"),
+  };
+}
+
 /** Writes an object, reads it back and deletes it. */
 export async function assertWorks(key: BucketKey): Promise<void> {
   const s3 = s3Client(key);

@@ -110,9 +110,17 @@ describe("the old account in a rotation", () => {
     });
     const shared = (trigger: number) => inputs(trigger, { logicalName: "shared" });
 
-    it("is kept with an actionable warning, since revoking could invalidate active keys", async () => {
+    it("fails the grant of a new trigger, and revokes nothing", async () => {
       await nextRun(old, shared(2));
-      const created = (await access.create(shared(2))).outputs;
+      await assert.rejects(access.create(shared(2)), errorWith("KeyStillValid", "-r1-", "was not revoked"));
+      assert.deepEqual(driver.rpcs(), ["grant"]);
+      assert.deepEqual(await nextRun(old, shared(1)), { changes: false, replaces: [] });
+    });
+
+    it("is kept with a warning after another change, since revoking could invalidate active keys", async () => {
+      const changed = { ...shared(1), parameters: { tier: "fast" } };
+      await nextRun(old, changed);
+      const created = (await access.create(changed)).outputs;
       const lines = await printed(() => access.delete(old));
       assert.deepEqual(driver.rpcs(), ["grant"]);
       assert.match(
@@ -122,7 +130,7 @@ describe("the old account in a rotation", () => {
       assert.ok(!lines.join("\n").includes("AKSHARED"));
 
       // Nor by the next run, if this one was killed before saving the state.
-      await nextRun(created, shared(2));
+      await nextRun(created, changed);
       await printed(() => access.delete(old));
       assert.deepEqual(driver.rpcs(), ["grant"]);
     });

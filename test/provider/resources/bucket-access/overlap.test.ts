@@ -195,9 +195,10 @@ describe("rotation.overlapHours [DATA-015]", () => {
   it("never lists an account that the driver returned again", async () => {
     const id = String(access.outputs["accountId"]);
     driver.accountIdOf = () => id;
-    await access.up(program(2, 6));
+    const changed = program(1, 6, { parameters: { tier: "fast" } });
+    await access.up(changed);
     afterHours(6);
-    await access.up(program(2, 6));
+    await access.up(changed);
     assert.deepEqual(driver.liveKeys(), [first]);
   });
 

@@ -141,8 +141,11 @@ describe("the rotation of an access", () => {
     driver.accountIdOf = () => "the-only-one";
     const old = (await access.create(inputs({ trigger: 1 }))).outputs;
     await nextRun(old, inputs({ trigger: 2 }));
+    await assert.rejects(access.create(inputs({ trigger: 2 })), errorWith("KeyStillValid"));
+    const changed = inputs({ trigger: 1 }, { parameters: { tier: "fast" } });
+    await nextRun(old, changed);
     const warnings = await printed(async () => {
-      await access.create(inputs({ trigger: 2 }));
+      await access.create(changed);
       await access.delete(old);
     });
     assert.match(warnings.join(), /the-only-one.*nothing was rotated/);
