@@ -30,6 +30,7 @@ import { enforcedRights } from "./planning/enforced-rights";
 import { usableSecrets, warnOfMissingValues } from "./granting/granted-secrets";
 import type { CheckedInputs } from "./inputs";
 import { KeyVerifier } from "./checking/key-verifier";
+import { requireUsableAddress } from "./credentials/loopback-address";
 import { followPostgresAddress } from "./credentials/postgres-address";
 import { withSecretCa } from "./credentials/store-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./removing/revoke-credentials";
@@ -104,6 +105,7 @@ export async function grantAccess(
       inputs.driver,
       settings,
     );
+    await requireUsableAddress(ctx, inputs, granted);
     warnOfMissingValues(ctx, inputs, granted, reply);
     const { name, driver } = inputs;
     warnOfLongId(ctx.log, { kind: "access", name, field: "account_id", id: accountId, driver });

@@ -45,6 +45,7 @@ import {
   type AccessHistory,
   type AccessOutputs,
 } from "./state";
+import { noteAddress, requireUsableAddress } from "./credentials/loopback-address";
 import { loginOf } from "./credentials/login";
 import { accountOf, activateAccount, guardLostKey, guardReissue } from "./granting/replacement";
 import { errorDetail } from "../../util/errors";
@@ -83,6 +84,7 @@ export async function create(
     if (replaced === undefined) {
       await lifecycleOf(ctx, inputs)?.requireNoController(inputs.driver.driverName);
     }
+    await requireUsableAddress(ctx, inputs);
     await guardReissue(ctx, inputs);
     await tryNewKey(ctx, inputs, history.plan?.olds ?? history.stored);
     const account = await grant(ctx, inputs, { waitingKeys: replaced?.account.waitingKeys, inState });
@@ -98,6 +100,7 @@ export async function update(
   news: AccessInputs,
 ): Promise<pulumi.dynamic.UpdateResult<AccessOutputs>> {
   const inputs = checked(ctx, withStoredLineage(olds, news));
+  noteAddress(ctx, olds);
   const outs = await activateAccount(ctx, inputs, async () => {
     await tryNewKey(ctx, inputs, olds);
     return reconcile(ctx, olds, inputs);
@@ -155,6 +158,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     ...repaired,
     granted: await withCurrentAddress(ctx, olds, inputs, repaired?.granted ?? granted),
   };
+  await requireUsableAddress(ctx, inputs, current.granted);
   return keepAccount(ctx, olds, inputs, { ...current, ...select(olds, ["__adoptedAt"]) });
 }
 
@@ -382,6 +386,7 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
   const lifecycle = lifecycleOf(ctx, inputs);
   const resource = identifyAccess(inputs).id;
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
+  if (existing !== undefined) await requireUsableAddress(ctx, inputs, existing.granted);
   const { earlierAttempt } = await prepareObjects(ctx, inputs, existing, options, lifecycle);
   // Even a failed call may create the account.
   if (existing === undefined) ctx.accounts.recordRequest(requestedAccount(inputs), resource);

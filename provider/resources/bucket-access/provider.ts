@@ -15,6 +15,7 @@ import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
 import { requireSameCluster, requireSecretTarget } from "../secret-target";
 import { keepSecretName } from "../restored-secret";
+import { checkPlannedAddress, noteAddress } from "./credentials/loopback-address";
 import { classInputs, warnOfClassDrift } from "./planning/class-drift";
 import { withCheckedTerms, withGrantedTerms } from "./granting/current-class";
 import { diff, renewsCredentials } from "./planning/diff";
@@ -40,6 +41,8 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
 
     async diff(_id, olds, news, step) {
       const result = { ...(await diff(ctx, withCheckedTerms(olds, news), news, step)) };
+      if (step.reason !== "refresh" && result.changes === true)
+        checkPlannedAddress(ctx, olds, news, Boolean(result.replaces?.length));
       if (step.reason !== "program") return result;
       warnOfClassDrift(ctx, olds, news, step.history);
       await warnOfCutOff(ctx, ctx.accesses.at(step.history), news.rotation);
@@ -82,6 +85,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
         await requireRightsToRestart(ctx, record);
         await completingRestart(ctx, record, () => store.delete(olds, () => remove(ctx, olds, step), step));
       };
+      noteAddress(ctx, olds);
       const entry = accountOf(ctx, olds);
       await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
     },

@@ -11,7 +11,7 @@ import { modelName as objectBucketModel } from "../../models/objectbucket/kinds"
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { withCode } from "../../util/errors";
-import { isLoopback } from "../../util/proxy-environment";
+import { isLocalHost } from "../../util/local-host";
 import { quote } from "../../util/quote";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/credentials/store-address";
@@ -96,10 +96,13 @@ function handsOutLoopback({ driver, endpointOverride, objects }: Partial<Request
   // An adopted ObjectBucketClaim keeps the address that its operator wrote, so the Driver may use a forwarded port.
   if (objects?.model === objectBucketModel && objects.adopted === true) return false;
   if ((endpointOverride ?? driver?.s3?.clientEndpoint ?? null) !== null) return false;
-  return isLoopback(URL.parse(driver?.s3?.endpoint ?? "")?.hostname.replace(/[[\]]/g, "") ?? "");
+  return isLocalHost(URL.parse(driver?.s3?.endpoint ?? "")?.hostname ?? "");
 }
 
-/** Warns once per run. The address is not quoted, because it can be secret. */
+/**
+ * The update stops unless the API server is on loopback too. Such a cluster, as with kind, may still be unable to reach
+ * the address, so this warns once per run. The address is not quoted, because it can be secret.
+ */
 function warnOfLoopback({ log }: RunContext, { logicalName }: RequestInputs): void {
   const text =
     "Its Secret gets the Driver's s3.endpoint, a loopback address that Pods cannot reach. For a store in the " +

@@ -57,7 +57,7 @@ interface DriverCodes {
   StoreForbidden: never;
   /** The Secret of a Driver's `credentialsFromSecret` or `caFromSecret` does not exist or lacks a valid value. Correct the Secret or the input. */
   StoreSecretInvalid: never;
-  /** A warning: a workload's Secret has a loopback address, which in a Pod is the Pod itself. Use `s3.service` for a store in the cluster, or set `s3.clientEndpoint`. */
+  /** A Secret would get a loopback address, which in a Pod is the Pod itself. Set the Driver's `s3.clientEndpoint` or `postgres.clientHost` to [the address that Pods use](secret.md#a-loopback-address), or use `service` for a server in the cluster. For a new Secret in a cluster on your own machine, this is only a warning. */
   LoopbackEndpoint: never;
   /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
   DriverTlsFailed: never;
@@ -157,7 +157,7 @@ interface AccessCodes {
   RecordMissing: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. If it comes from `existingAccount`, correct that input, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false` to use the key anyway. */
   KeyRejected: never;
-  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. */
+  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. If the driver returned the old key for a new `rotation.trigger`, replace the key in the store and in the driver's configuration, or revert the trigger. */
   KeyStillValid: never;
   /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
   KeyUnverified: never;

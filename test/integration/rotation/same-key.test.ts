@@ -38,7 +38,7 @@ describe("a trigger for which the driver returns the old key, with a simulated e
       lastReply = reply;
       return undefined;
     };
-    const { grant } = env.driver;
+    const grant = env.driver.grant.bind(env.driver);
     let last: Awaited<ReturnType<typeof grant>>;
     Object.assign(env.driver, {
       async grant(...request: Parameters<typeof grant>) {

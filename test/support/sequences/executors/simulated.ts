@@ -29,6 +29,7 @@ const { withStepFaults } = load("./step-faults.cjs") as {
 };
 
 const storeVariables = [
+  "S3_DRIVER_CLIENT_ENDPOINT",
   "S3_DRIVER_S3_ENDPOINT",
   "S3_DRIVER_ADMIN_TOKEN",
   "PGPORT",
