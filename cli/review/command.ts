@@ -13,6 +13,14 @@ import { renderMarkdown } from "./markdown";
 import { PreviewError, readPreview } from "./preview";
 import { review } from "./review";
 
+/** The categories that fail a review without `--fail-on`. */
+const failingByDefault: readonly Category[] = [
+  "data-loss",
+  "orphaned-data",
+  "workload-disrupted",
+  "access-widening",
+];
+
 const help = `Usage: pulumi-cosi review [options] [file | - | -- <pulumi arguments>]
 
 Summarize the data, credential and access changes in a preview as Markdown for a pull request.
@@ -30,7 +38,9 @@ the order of replacements and changes of resource options.
 
 Options:
   --stack <name>             The stack (default: the current one)
-  --fail-on <category,...>   Exit with 1 on findings in these categories (repeatable)
+  --fail-on <category,...>   Exit with 1 on findings in these categories (repeatable). With
+                             "none", only report them. Default:
+                             ${failingByDefault.join(",")}
   --allow <name,...>         Exempt buckets, deployments, accounts or workloads (Deployment/web)
                              from --fail-on. Qualify an ambiguous name as <name>@<driver> or
                              <category>:<name>
@@ -77,7 +87,7 @@ export const reviewCommand: Command = {
       terminal.out(help);
       return exitCodes.ok;
     }
-    const failOn = (values["fail-on"] ?? []).flatMap((list) => list.split(",")).map(parseCategory);
+    const failOn = parseFailOn(values["fail-on"]);
     const allow = (values.allow ?? []).flatMap((list) => list.split(/[\s,]+/)).filter((name) => name !== "");
     const descriptions = await Promise.all(
       (values.description ?? []).map(async (file) =>
@@ -108,11 +118,18 @@ function plainMessages(acceptance: Acceptance | undefined): string[] {
   return [...problems, ...(line === undefined ? [] : [`This line accepts the findings:\n${line}`])];
 }
 
+function parseFailOn(lists: readonly string[] | undefined): readonly Category[] {
+  if (lists === undefined) return failingByDefault;
+  const names = lists.flatMap((list) => list.split(","));
+  return names.every((name) => name.trim() === "none") ? [] : names.map(parseCategory);
+}
+
 function parseCategory(text: string): Category {
   const category = categories.find((each) => each === text.trim());
   if (category !== undefined) return category;
   throw new UsageError(
-    `Invalid --fail-on category ${JSON.stringify(text)}. Use one of: ${categories.join(", ")}.`,
+    `Invalid --fail-on category ${JSON.stringify(text)}. Use one of: ${categories.join(", ")}. ` +
+      'To only report the findings, pass "none" alone.',
   );
 }
 

@@ -90,7 +90,8 @@ describe("input of the commands", () => {
     ] as const) {
       fs.writeFileSync(file(), plain);
       const expected = await run(command, file());
-      assert.equal(expected.code, 0);
+      // The preview has findings that fail a review.
+      assert.equal(expected.code, command === "review" ? 1 : 0);
       fs.writeFileSync(file(), gzipSync(zipped));
       assert.deepEqual(await run(command, file()), expected);
     }

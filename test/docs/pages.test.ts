@@ -31,12 +31,6 @@ describe("the documentation", () => {
     );
   });
 
-  it("introduces review with the categories of the pull-request workflow", () => {
-    const categoriesIn = (file: string) => /review --fail-on (\S+)/.exec(readFile(file))?.[1];
-    for (const page of ["docs/getting-started.md", "docs/ci.md"])
-      assert.equal(categoriesIn(page), categoriesIn("examples/ci/github/preview.yml") ?? "", page);
-  });
-
   it("has a README of under 170 lines", () => {
     const lines = readFile("README.md").trimEnd().split("\n").length;
     assert.ok(lines < 170, `${lines} lines`);

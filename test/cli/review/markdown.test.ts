@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { reviewOf } from "../../support/cli/review";
-import { Page } from "../../support/docs/page";
+import { Page, readFile } from "../../support/docs/page";
 import { component, languages, step } from "./steps";
 
 describe("the pull-request comment", () => {
@@ -23,7 +23,7 @@ describe("the pull-request comment", () => {
         },
       });
     assert.deepEqual(new Page("docs/ci.md").blocks("markdown"), [
-      await comment([...app("create", "pictures"), ...app("delete", "photos")], "--fail-on", "data-loss"),
+      await comment([...app("create", "pictures"), ...app("delete", "photos")]),
     ]);
   });
 
@@ -38,6 +38,27 @@ describe("the pull-request comment", () => {
     const bucket = languages.TypeScript("Bucket");
     const text = await comment([step("create", bucket, "b", undefined, {}), deleted("`@all")]);
     assert.ok(text.includes('aliases: \\[{ name: "\\`@<!-- -->all" }\\] there'), text);
+  });
+
+  it("fails on the categories of the pull-request workflow by default, and on none with --fail-on none", async () => {
+    const ofWorkflow = /review --fail-on (\S+)/.exec(readFile("examples/ci/github/preview.yml"))?.[1];
+    assert.equal(/Default:\s+(\S+)/.exec((await reviewOf(["--help"])).out)?.[1], ofWorkflow ?? "");
+    const codeOf = async (steps: readonly object[], ...args: string[]) =>
+      (await reviewOf(["-", ...args], JSON.stringify({ steps }))).code;
+    const retained = step("delete", languages.TypeScript("Bucket"), "a", {
+      name: "a",
+      deletionPolicy: "Retain",
+    });
+    const newKey = step("create", languages.TypeScript("BucketAccess"), "a", undefined, {});
+    assert.deepEqual(
+      [await codeOf([deleted("a")]), await codeOf([retained]), await codeOf([newKey])],
+      [1, 1, 0],
+    );
+    assert.equal(await codeOf([deleted("a")], "--allow", "a"), 0);
+    assert.equal(await codeOf([deleted("a")], "--fail-on", "credential-left"), 0);
+    assert.equal(await codeOf([deleted("a")], "--fail-on", "none"), 0);
+    assert.match(await comment([deleted("a")], "--fail-on", "none"), /needs attention:\*\* data loss/);
+    assert.equal(await codeOf([deleted("a")], "--fail-on", "none,data-loss"), 2);
   });
 
   it("opens with a verdict that agrees with the exit code", async () => {
