@@ -18,7 +18,7 @@ export {
 } from "./provider/resources/deployment-access/deployment-access";
 export type { RevokeNotFound } from "./provider/keys/not-found";
 export type { Kubeconfig } from "./provider/pulumi/cluster-input";
-export type { Suggested } from "./provider/util/suggested";
+export type { OrNone, Suggested } from "./provider/util/suggested";
 export type { DeletionPolicy } from "./provider/resources/bucket/state";
 export type {
   AccessMode,

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withoutNulls } from "../../provider/util/values";
+import { guardedArguments } from "../kubernetes/component-resource";
 import { ProblemError, validateNow } from "../kubernetes/validation";
 import { AppWorkload } from "./app-workload";
 import type { AppBucketAccessArgs } from "./args";
@@ -26,6 +27,7 @@ export class AppBucketAccess extends AppWorkload {
 
   constructor(name: string, args: AppBucketAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppBucketAccess.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppBucketAccess", args);
     const given = withoutNulls(args);

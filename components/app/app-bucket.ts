@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
+import { guardedArguments } from "../kubernetes/component-resource";
 import { ProblemError, requireExactlyOne, validateNow } from "../kubernetes/validation";
 import { AppWorkload } from "./app-workload";
 import type { AppBucketArgs } from "./args";
@@ -37,6 +38,7 @@ export class AppBucket extends AppWorkload {
 
   constructor(name: string, args: AppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppBucket.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppBucket", args);
     const given = withoutNulls(args);

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { choiceProblem } from "../../provider/pulumi/check-failures";
 import { withoutNulls } from "../../provider/util/values";
+import { guardedArguments } from "../kubernetes/component-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { AppDatabase, AppLoginArgs } from "./app-database";
 import { AppLogin } from "./app-workload";
@@ -52,6 +53,7 @@ export class AppDatabaseAccess extends AppLogin {
 
   constructor(name: string, args: AppDatabaseAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppDatabaseAccess.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabaseAccess", args);
     const given = withoutNulls(args);

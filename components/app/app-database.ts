@@ -10,6 +10,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import { isSecretInput } from "../../provider/pulumi/secret-input";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
+import { guardedArguments } from "../kubernetes/component-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { direct } from "../kubernetes/public-outputs";
@@ -162,6 +163,7 @@ export class AppDatabase extends AppLogin {
 
   constructor(name: string, args: AppDatabaseArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppDatabase.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabase", args);
     const given = withoutNulls(args);

@@ -8,6 +8,7 @@ import type {
 import type { Bucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Driver } from "../../provider/resources/driver/driver";
+import type { OrNone } from "../../provider/util/suggested";
 import type { ClusterArgs } from "../kubernetes/installation";
 import type { SecretContentArgs } from "../secrets/secret-content";
 import type { StoreBucketNameArgs } from "../secrets/store-bucket-name";
@@ -46,7 +47,7 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    * With `driver`: limits the key to the objects below this prefix, in each of its buckets. It must end with `/`. A
    * listing must name the prefix or a longer one. A change replaces the key.
    *
-   * @default the whole bucket
+   * @default the whole bucket, which `""` also stands for
    */
   prefix?: pulumi.Input<string>;
   /**
@@ -175,7 +176,7 @@ export interface AppBucketArgs extends AppAccessArgs, StoreBucketNameArgs {
   /**
    * With `driver`: adopts an existing bucket. Without `takeOwnershipFrom`, it is never deleted.
    *
-   * @default the driver creates a bucket
+   * @default the driver creates a bucket, as it does for `""`
    */
   existingBucketId?: pulumi.Input<string>;
   /**
@@ -220,9 +221,9 @@ export interface AdditionalAppBucket {
   /**
    * `ro`, `wo` or `rw`.
    *
-   * @default the mode of the access
+   * @default the mode of the access, which `""` also stands for
    */
-  accessMode?: pulumi.Input<AccessMode>;
+  accessMode?: pulumi.Input<OrNone<AccessMode>>;
   /**
    * The variable in the Secret that holds the bucket's name.
    *

@@ -90,7 +90,9 @@ export function storageClassStorage(scope: AppScope, args: AppBucketArgs): Stora
       ...controlledInputs(objects, args, scope.namespace),
       spec: {
         storageClassName,
-        ...(bucketName === undefined ? { generateBucketName: objectName(scope) } : { bucketName }),
+        ...(bucketName === undefined
+          ? { generateBucketName: objectName(scope) }
+          : { bucketName, generateBucketName: generatedUnlessNamed(scope, bucketName) }),
       },
       protectData: args.protectData,
       ...(args.restartWorkloads === undefined ? {} : { workloadSecret: secretLocation(scope, args) }),
@@ -102,6 +104,14 @@ export function storageClassStorage(scope: AppScope, args: AppBucketArgs): Stora
     bucketName: claim.bucketName,
     grant: () => grantOf(objects, claim.bucketName, claim.credentials),
   };
+}
+
+/** An output of `bucketName` can turn out to be none. */
+function generatedUnlessNamed(scope: AppScope, bucketName: pulumi.Input<string>) {
+  if (typeof bucketName === "string") return undefined;
+  return pulumi
+    .unsecret(pulumi.output<string | undefined>(bucketName))
+    .apply((name) => (name === undefined ? objectName(scope) : undefined));
 }
 
 function requireOwnSecret(scope: AppScope, { secretName }: GrantArgs, ofController: string): void {

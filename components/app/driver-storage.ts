@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { rightsParameters } from "../../provider/contracts/extension/key-rights";
+import { recordedKey } from "../../provider/pulumi/internal-properties";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { BucketAccess, type AdditionalBucket } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket } from "../../provider/resources/bucket/bucket";
@@ -22,7 +23,8 @@ import { derive } from "../../provider/pulumi/derive";
 export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driver): Storage {
   const { bucketName } = args;
   validateNow(scope, () => {
-    if (bucketName !== undefined && args.existingBucketId !== undefined)
+    // An output may turn out to be empty. The provider then checks the two.
+    if (typeof bucketName === "string" && typeof args.existingBucketId === "string")
       throw bothSet("bucketName", "existingBucketId");
   });
   const bucket = new Bucket(
@@ -141,7 +143,9 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket, givenName: Stor
  */
 function onlyOutputs(...read: (keyof Bucket | keyof BucketAccess)[]): pulumi.ResourceTransformation {
   return ({ props, opts }) => {
-    const [kept] = split(props, (key, value) => value !== undefined || read.some((name) => name === key));
+    // The state lacks `parameters` that only repeat the defaults. A preview then needs this output to resolve them.
+    const needed: readonly string[] = "parameters" in props ? [...read, recordedKey] : read;
+    const [kept] = split(props, (key, value) => value !== undefined || needed.includes(key));
     return { props: kept, opts };
   };
 }

@@ -3,6 +3,7 @@ import type { AccessMode } from "../../provider/contracts/contract";
 import type { AccessedBucket, BucketAccessArgs } from "../../provider/resources/bucket-access/bucket-access";
 import { select } from "../../provider/util/select";
 import { isRecord } from "../../provider/util/values";
+import type { OrNone } from "../../provider/util/suggested";
 import { optional, type NamedComponent } from "../kubernetes/custom-resource";
 import { ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { requireSameNamespace } from "./access-object";
@@ -14,9 +15,9 @@ export interface AdditionalBucketClaim<Claim> {
   /**
    * `ro`, `wo` or `rw`. It cannot exceed the `accessMode` parameter of the class.
    *
-   * @default the mode of the access
+   * @default the mode of the access, which `""` also stands for
    */
-  accessMode?: pulumi.Input<AccessMode>;
+  accessMode?: pulumi.Input<OrNone<AccessMode>>;
 }
 
 interface ClaimWithBucket {
@@ -56,7 +57,7 @@ export function additionalBucketsOf(
         ...select(entry, ["accessMode"]),
         ...(classAccessMode && {
           accessMode: optional(
-            validateInput<[AccessMode | undefined, string | undefined], AccessMode | undefined>(
+            validateInput<[AccessMode | "" | undefined, string | undefined], AccessMode | "" | undefined>(
               scope,
               [entry.accessMode, classAccessMode()],
               (modes) => limitedMode(path, ...modes),
@@ -71,9 +72,9 @@ export function additionalBucketsOf(
 
 function limitedMode(
   path: string,
-  mode: AccessMode | undefined,
+  mode: AccessMode | "" | undefined,
   limit: string | undefined,
-): AccessMode | undefined {
+): AccessMode | "" | undefined {
   if (limit !== "ro" && limit !== "wo") return mode;
   if ((mode ?? limit) === limit) return limit;
   throw new ProblemError(

@@ -3,7 +3,7 @@ import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { createScope } from "./installation";
@@ -43,6 +43,7 @@ export class DeploymentAccessClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccessClass.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

@@ -10,7 +10,7 @@ import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { resolveAccessClass } from "../claimed/source";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { publishAfter } from "../kubernetes/public-outputs";
@@ -113,6 +113,7 @@ export class DeploymentAccess extends ComponentResource {
 
   constructor(name: string, args: DeploymentAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentAccess.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

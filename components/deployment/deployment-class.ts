@@ -4,7 +4,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
 import { createScope } from "./installation";
@@ -51,6 +51,7 @@ export class DeploymentClass extends ComponentResource {
 
   constructor(name: string, args: DeploymentClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentClass.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketInfo } from "../../provider/contracts/contract";
 import { RequestBinding } from "../../provider/models/deployment/request-binding";
+import { decidingText } from "../../provider/pulumi/inputs/limits";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
@@ -16,7 +17,7 @@ import {
 } from "../claimed/bucket-object";
 import { writeClaim } from "../claimed/claim-object";
 import { rejectWithSource, resolveSource } from "../claimed/source";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { modelInputs, type MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -116,6 +117,7 @@ export class DeploymentRequest extends ComponentResource {
 
   constructor(name: string, args: DeploymentRequestArgs, opts?: pulumi.ComponentResourceOptions) {
     super(DeploymentRequest.__pulumiType, name, opts);
+    args = guardedArguments(this, args, { deletionPolicy: decidingText });
     const scope = createScope({
       component: this,
       name,

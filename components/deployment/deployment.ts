@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { reservation } from "../../provider/pulumi/inputs/limits";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { select } from "../../provider/util/select";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
@@ -6,7 +7,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
 import { rejectWithSource, requireDriver, resolveStaticClass, type StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -87,6 +88,7 @@ export class Deployment extends ComponentResource {
 
   constructor(name: string, args: DeploymentArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Deployment.__pulumiType, name, opts);
+    args = guardedArguments(this, args, { existingDeploymentId: undefined, deploymentRequest: reservation });
     const scope = createScope({ component: this, name, args, opts, ignorable: ["parameters"] });
     validateNow(scope, () => {
       rejectWithSource(args, requireExactlyOne(args, "deploymentClass", "deploymentClassName"), []);

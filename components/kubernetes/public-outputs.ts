@@ -57,3 +57,13 @@ async function sourcesIfMissing(output: pulumi.Output<unknown>): Promise<pulumi.
 export function direct<T>(input: T): T {
   return pulumi.Output.isInstance(input) ? ((sources.get(input) as T | undefined) ?? input) : input;
 }
+
+/** Like `apply`, but {@link direct} also works for the result. */
+export function applyKeepingSource(
+  output: pulumi.Output<unknown>,
+  convert: (value: unknown) => unknown,
+): pulumi.Output<unknown> {
+  const [result, source] = [output.apply(convert), sources.get(output)];
+  if (source !== undefined) sources.set(result, source.apply(convert));
+  return result;
+}

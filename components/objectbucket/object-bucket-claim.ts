@@ -1,9 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
 import { readClaimId } from "../../provider/models/objectbucket/claim-state";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
+import { decidingText } from "../../provider/pulumi/inputs/limits";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { after } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { publishAfter } from "../kubernetes/public-outputs";
@@ -73,6 +74,7 @@ export class ObjectBucketClaim extends ComponentResource {
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
+    args = guardedArguments(this, args, { bucketName: { none: "" }, reclaimPolicy: decidingText });
     const scope = createScope({
       component: this,
       name,

@@ -15,7 +15,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
 import { warnOfInvalidParameters } from "../claimed/class-warning";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { declareClassPolicy } from "../kubernetes/class-policy";
 import { rejectInMode, type ModeArgs } from "../kubernetes/controller-mode";
 import {
@@ -132,6 +132,7 @@ export class StorageClass extends ComponentResource {
 
   constructor(name: string, args: StorageClassArgs, opts?: pulumi.ComponentResourceOptions) {
     super(StorageClass.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({ component: this, name, args, opts, ignorable: [] });
     this.mode = scope.installation.mode;
     this.allowedAdditionalConfig = validateNow(scope, () => {

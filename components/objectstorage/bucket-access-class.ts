@@ -5,7 +5,7 @@ import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alp
 import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeAccessClass } from "../claimed/class-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -53,6 +53,7 @@ export class BucketAccessClass extends ComponentResource {
 
   constructor(name: string, args: BucketAccessClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccessClass.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

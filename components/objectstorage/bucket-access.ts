@@ -19,7 +19,7 @@ import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/addi
 import type { ClaimBucket } from "../claimed/bucket-object";
 import { requireSameDriver } from "../claimed/class-driver";
 import { resolveAccessClass } from "../claimed/source";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { rejectInMode, requireSameMode, type ControllerArgs } from "../kubernetes/controller-mode";
 import { nameFromUid, optional, type MetadataArgs, type ObjectScope } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -227,6 +227,7 @@ export class BucketAccess extends ComponentResource {
 
   constructor(name: string, args: BucketAccessOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketAccess.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

@@ -6,6 +6,7 @@ import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import type { BucketNameFormat } from "../../provider/models/objectstorage-v1alpha1/bucket-name";
 import { ClaimBinding } from "../../provider/models/objectstorage-v1alpha1/claim-binding";
 import { bucketClaimKind, bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { decidingText } from "../../provider/pulumi/inputs/limits";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
@@ -24,7 +25,7 @@ import {
 import { writeClaim } from "../claimed/claim-object";
 import { claimSettings } from "../claimed/claim-settings";
 import { rejectWithSource, resolveSource } from "../claimed/source";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import {
   rejectInMode,
   requireSameMode,
@@ -174,6 +175,7 @@ export class BucketClaim extends ComponentResource {
 
   constructor(name: string, args: BucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClaim.__pulumiType, name, opts);
+    args = guardedArguments(this, args, { bucketName: decidingText, deletionPolicy: decidingText });
     const scope = createScope({
       component: this,
       name,

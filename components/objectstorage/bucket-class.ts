@@ -6,7 +6,7 @@ import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/ki
 import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";
 import { writeBucketClass } from "../claimed/class-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -59,6 +59,7 @@ export class BucketClass extends ComponentResource {
 
   constructor(name: string, args: BucketClassOptions, opts?: pulumi.ComponentResourceOptions) {
     super(BucketClass.__pulumiType, name, opts);
+    args = guardedArguments(this, args);
     const scope = createScope({
       component: this,
       name,

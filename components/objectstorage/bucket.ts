@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketSettings } from "../../provider/contracts/extension/settings";
+import { reservation } from "../../provider/pulumi/inputs/limits";
 import { select } from "../../provider/util/select";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
@@ -11,7 +12,7 @@ import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
 import { rejectWithSource, requireDriver, resolveStaticClass, type StaticSource } from "../claimed/source";
 import { requireRetain, writeStatic } from "../claimed/static-object";
-import { ComponentResource } from "../kubernetes/component-resource";
+import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { rejectInMode, requireSameMode, type ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
@@ -118,6 +119,7 @@ export class Bucket extends ComponentResource {
 
   constructor(name: string, args: BucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super(Bucket.__pulumiType, name, opts);
+    args = guardedArguments(this, args, { existingBucketId: undefined, bucketClaim: reservation });
     const scope = createScope({
       component: this,
       name,

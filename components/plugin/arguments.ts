@@ -1,4 +1,6 @@
+import * as pulumi from "@pulumi/pulumi";
 import { namedType, type DescribedResource, type SchemaType } from "../../provider/plugin/schema-types";
+import { limits } from "../../provider/pulumi/inputs/limits";
 import { pathTo, suggestName } from "../../provider/pulumi/inputs/value-problems";
 import { isRecord, isUnknown } from "../../provider/util/values";
 import { ProblemError } from "../kubernetes/validation";
@@ -28,9 +30,17 @@ export class ArgumentReader {
     dependenciesOf: (input: string) => readonly string[],
   ): Record<string, unknown> {
     const args: Record<string, unknown> = {};
-    for (const [name, value] of Object.entries(inputs)) {
+    // A language may send a missing output as null, or only send its dependencies.
+    const guarded = Object.keys(inputProperties).filter((name) => Object.hasOwn(limits, name));
+    for (const name of new Set([...Object.keys(inputs), ...guarded])) {
+      const value = inputs[name] ?? null;
       const input = { value, isSecret: false, dependencies: holdsOutput(value) ? [] : dependenciesOf(name) };
-      if (unwrap(input).value === null) continue;
+      if (unwrap(input).value === null) {
+        const isOutput = holdsOutput(value) || input.dependencies.length > 0;
+        if (isOutput && guarded.includes(name) && !limits[name]?.isContainer)
+          args[name] = pulumi.output(toInput(input));
+        continue;
+      }
       const type = Object.hasOwn(inputProperties, name) ? inputProperties[name] : undefined;
       if (type === undefined) throw unknownInput(name, inputProperties);
       if (name === "driver") args[name] = this.coreResources.driver(name, input);

@@ -1,5 +1,5 @@
-// A missing output is `undefined`, which is also how a program leaves a filter out. A lifecycle rule whose filter goes
-// missing would expire every object, so each rule is compared with the one that the program last declared.
+// A missing configuration value, or `undefined` inside an output, looks like a filter that the program leaves out. The
+// rule would then expire more objects, so each rule is compared with the one that the program last declared.
 import {
   readLifecycleDocument,
   readSettingsRule,
@@ -7,7 +7,6 @@ import {
 } from "../contracts/extension/expiry-rules";
 import type { Settings } from "../contracts/extension/settings";
 import { CosiError } from "../util/errors";
-import type { Logger } from "../util/logger";
 import { quote } from "../util/quote";
 import { containsUnknown, readStringMap, sameValue } from "../util/values";
 
@@ -66,35 +65,25 @@ function filteredRule({ id, isEnabled, expiries, filter }: ExpiryRule, label: st
 }
 
 /**
- * Call from the `diff` of a bucket that is not replaced. Warns of an expiry that loses a part of its filter.
+ * Call from the `diff` of a bucket that is not replaced.
  *
- * @throws CosiError `DataProtected` if an expiry loses its whole filter.
+ * @throws CosiError `DataProtected` if an expiry loses any part of its filter.
  */
 export function guardFilters(
-  log: Logger,
   bucket: string,
   before: readonly FilteredRule[],
   after: readonly FilteredRule[],
 ): void {
   for (const rule of changedRules(after, before).filter(({ expires }) => expires)) {
     const earlier = changedRules(before, after).filter(({ id }) => id === rule.id);
-    const lost = [...new Set(earlier.flatMap(({ filter }) => lostConditions(filter, rule.filter)))].join(
-      ", ",
-    );
-    if (lost === "") continue;
-    if (isEmpty(rule.filter)) {
-      throw new CosiError(
-        "DataProtected",
-        `Every object of bucket ${bucket} would expire, because ${rule.label} has lost its filter (${lost}). ` +
-          "Check whether an output or a configuration value is missing, and restore the filter. " +
-          "If the change is deliberate or a revert, give the rule a new id.",
-      );
-    }
-    log.warn(
-      "bucket",
-      bucket,
-      `${rule.label} has lost a part of its filter (${lost}), so more objects can expire. ` +
-        "If that is not intended, check whether an output or a configuration value is missing.",
+    const lost = new Set(earlier.flatMap(({ filter }) => lostConditions(filter, rule.filter)));
+    if (lost.size === 0) continue;
+    const [objects, part] = isEmpty(rule.filter) ? ["Every object", ""] : ["More objects", "a part of "];
+    throw new CosiError(
+      "DataProtected",
+      `${objects} of bucket ${bucket} would expire, because ${rule.label} has lost ${part}its filter ` +
+        `(${[...lost].join(", ")}). Check whether an output or a configuration value is missing, and restore the filter. ` +
+        "If the change is deliberate or a revert, give the rule a new id.",
     );
   }
 }

@@ -5,6 +5,8 @@ import { detailedDiff, type DetailedDiff } from "./detailed-diff";
 import { packReference, isPacked, unpackReference } from "./references";
 import { inputProblems, withoutNullMembers } from "./input-problems";
 import type { InputProblem } from "../pulumi/inputs/described";
+import { dataName } from "../pulumi/inputs/limits";
+import { omitNones } from "../pulumi/inputs/missing-outputs";
 import type { ResourceKind } from "./kind";
 import { rejectLostEnvironment, warnOfLostEnvironment } from "./lost-secrets";
 import type { Properties } from "./properties";
@@ -39,7 +41,9 @@ export async function check(
   olds: Properties,
   program: Properties,
 ): Promise<{ inputs: Properties; failures: readonly InputProblem[] }> {
-  const news = unpackReferences(kind, kind.normalize?.(program) ?? program);
+  const holdsData = kind.type === "Bucket" || kind.type === "Deployment";
+  const declared = omitNones(kind.normalize?.(program) ?? program, holdsData ? dataName : {});
+  const news = unpackReferences(kind, declared);
   const problems = inputProblems(kind, olds, news);
   // Given a `property`, the engine would print its value, even a secret one.
   const failures = problems.map(({ property, reason }) => ({

@@ -9,6 +9,7 @@ import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
 import { recordUnusedAliases, withoutUnusedAliases } from "./late-alias";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
+import { raiseProgramStop } from "./program-stop";
 import { withReplaceWithAdvice } from "./replace-with-advice";
 import { warnOfDeletedNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
@@ -92,6 +93,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
       call(ctx, news, async ({ storeInputs }) => {
         const before = readInputs(olds);
         const checked = withoutNulls(checkedInputs(news, before));
+        raiseProgramStop(checked);
         const { aliased } = checked as { aliased?: Aliased };
         Reflect.deleteProperty(checked, "aliased");
         Reflect.deleteProperty(checked, replacesOnChangesInput);

@@ -46,13 +46,19 @@ export const ignoredByDynamicResources: IgnoredOptions = {
  */
 export function warnOfIgnoredOptions(subject: string, opts: Options, ignored: IgnoredOptions): void {
   for (const [path, reason] of Object.entries(ignored)) {
-    const [option = "", hook] = path.split(".");
-    const value: unknown = hook === undefined ? Reflect.get(opts, option) : opts.hooks?.[hook as Hook];
-    if (option === "replacementTrigger" ? (value ?? null) === null : isEmpty(value)) continue;
+    if (!hasOption(opts, path)) continue;
     const rest = typeof reason === "string" ? `. ${reason}` : ` ${reason.scope}. ${reason.advice}`;
     const text = `${subject}: the option ${path} has no effect${rest} See docs/resource-options.md.`;
     void pulumi.log.warn(withCode("OptionIgnored", text));
   }
+}
+
+/** @param path An option, or `hooks.<name>`. */
+export function hasOption(opts: Options, path: string): boolean {
+  const [option = "", hook] = path.split(".");
+  const value: unknown = hook === undefined ? Reflect.get(opts, option) : opts.hooks?.[hook as Hook];
+  if (option === "replacementTrigger") return (value ?? null) !== null;
+  return pulumi.Output.isInstance(value) || value instanceof Promise || !isEmpty(value);
 }
 
 /** The SDKs of other languages send an absent option as an empty one. */

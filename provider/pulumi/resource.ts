@@ -7,6 +7,7 @@ import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
+import { inheritedStopInput } from "./program-stop";
 import { checkInstallation } from "./project-installation";
 import { newProviderInput } from "./replaced-provider";
 import { registerWithoutTraces, requirePrivateFields, saveTraceSettings, typeToken } from "./sdk-workarounds";
@@ -73,6 +74,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         name,
         {
           ...inputs,
+          ...inheritedStopInput(opts?.parent),
           ...conflictInput(opts?.parent, props),
           ...newProviderInput(opts?.parent, props),
           ...previewOutputs(),

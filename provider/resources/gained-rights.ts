@@ -1,5 +1,5 @@
-// A missing output is `undefined`, which is also how a program asks for the default rights. Those are the widest ones of
-// a key, so every right that a key or login gains is announced.
+// A missing configuration value is `undefined`, which is also how a program asks for the default rights. Those are the
+// widest ones of a key, so every right that a key or login gains is announced.
 import {
   parseRights,
   rightDefinitions,

@@ -128,9 +128,26 @@ describe("an option without effect", () => {
 
   it("has a warning that names the remaining effects, if it is replaceOnChanges on a core resource", async () => {
     for (const { what, warnings } of await warningsWith(() => ({ replaceOnChanges: ["*"] }))) {
-      const expected = isComponent(what) ? /has no effect\. / : /has no effect on an input .*"\*" replaces/;
-      assert.match(warnings.join(), expected, what);
+      if (!isComponent(what))
+        assert.match(warnings.join(), /has no effect on an input .*"\*" replaces/, what);
     }
+  });
+
+  it("is an error instead of a warning if it would replace the data or the key of a component", async () => {
+    const found = await warningsWith(() => ({ replacementTrigger: "1" }));
+    const silent = found.filter(({ what, warnings }) => isComponent(what) && warnings.length === 0);
+    // integration/programs/decisive-options.test.ts has their errors.
+    assert.deepEqual([...new Set(silent.map(({ what }) => what))].sort(), [
+      "app.AppBucket",
+      "app.AppBucketAccess",
+      "app.AppDatabase",
+      "app.AppDatabaseAccess",
+      "deployment.DeploymentAccess",
+      "deployment.DeploymentRequest",
+      "objectbucket.ObjectBucketClaim",
+      "objectstorage.BucketAccess",
+      "objectstorage.BucketClaim",
+    ]);
   });
 
   it("causes none if it is empty, as other languages send it", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { Declaration, Executor, Invocation, StackExecutor } from "./sequences/executors/executor";
 import { simulatedExecutor } from "./sequences/executors/simulated";
 import { FakeApiServer } from "./sequences/memory/fake-api-server";
+import { FakeDatabaseDriver } from "./sequences/memory/fake-database-driver";
 import { MemoryStore } from "./sequences/memory/memory-store";
 import { wireInMemory } from "./sequences/memory/wiring";
 
@@ -16,7 +17,7 @@ export function useMemoryStack() {
   beforeEach(async () => {
     await Promise.all([store.clear(), cluster.clear()]);
     stack = await executor.createStack("staging");
-    disconnect = wireInMemory([store], cluster, undefined);
+    disconnect = wireInMemory([store], cluster, undefined, new FakeDatabaseDriver());
   });
   afterEach(() => {
     disconnect();
@@ -40,6 +41,7 @@ export function useMemoryStack() {
   return {
     driver: { $resource: driver.name },
     store: () => store,
+    secrets: () => cluster.secrets(),
     up: update("succeeded"),
     failingUp: update("failed"),
   };

@@ -31,6 +31,7 @@ export const targets: readonly Target[] = [
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
+  guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/contracts/extension/expiry-rules.ts"),
   guard("provider/contracts/extension/policy-document.ts"),
   guard("provider/contracts/extension/policy.ts"),

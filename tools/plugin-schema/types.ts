@@ -139,7 +139,8 @@ export class SchemaTypes {
     if (["Input", "Output"].includes(name) && first !== undefined) {
       return this.of(first, { ...usage, isPlain: false });
     }
-    if (["Readonly", "Suggested"].includes(name) && first !== undefined) return this.of(first, usage);
+    if (["Readonly", "Suggested", "OrNone"].includes(name) && first !== undefined)
+      return this.of(first, usage);
     if (name === "Record" && second !== undefined) {
       return plainIn(usage, { type: "object", additionalProperties: this.of(second, usage) });
     }

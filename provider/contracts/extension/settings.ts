@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import type { OrNone } from "../../util/suggested";
 
 /**
  * Bucket settings that change in place. A setting that was never declared is not managed. A setting that is removed
@@ -107,15 +108,15 @@ export type RetentionMode = "GOVERNANCE" | "COMPLIANCE";
 
 /** The default retention of new objects. Set both properties, or neither for no default retention. */
 export interface ObjectLock {
-  /** Who can override the retention. */
-  mode?: pulumi.Input<RetentionMode>;
-  /** The retention period. */
+  /** Who can override the retention, or `""` for no default retention. `{ mode: "OFF" }` is the same as no `objectLock`. */
+  mode?: pulumi.Input<OrNone<RetentionMode, "" | "OFF">>;
+  /** The retention period, or 0 for no default retention. */
   days?: pulumi.Input<number>;
 }
 
 /** Server-side encryption. */
 export interface BucketEncryption {
-  /** `AES256` or `aws:kms`. */
+  /** `AES256` or `aws:kms`. `{ algorithm: "" }` is the same as no `encryption`. */
   algorithm: pulumi.Input<string>;
   /** The key for `aws:kms`. @default the store's default key */
   kmsKeyId?: pulumi.Input<string>;

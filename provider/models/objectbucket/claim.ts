@@ -180,7 +180,6 @@ export function createProvider(ctx: RunContext) {
         // The claim is written before its bucket is planned. With an unknown name or class, it may still be replaced.
         else if (!containsUnknown([news.storageClassName, news.bucketName]))
           guardFilters(
-            ctx.log,
             known.bucket,
             rulesOfParameters(olds.additionalConfig),
             rulesOfParameters(news.additionalConfig),

@@ -13,12 +13,14 @@ import { accessReplacementOrder, rejectDeletedWith, ignoringInputs } from "../..
 import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resource";
 import { existingAccountInputs, isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
+import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
 import type { WorkloadSecret } from "../../run/access-records";
 import { bucketRecordInput } from "../driver/record-input";
 import { type BucketSecretOptions, hasSecretOptions } from "./credentials/secret-data";
 import { originInput } from "../../pulumi/origin";
+import type { OrNone } from "../../util/suggested";
 
 /**
  * When to rotate credentials. One `up` grants a new account, updates all dependent resources and then revokes the old
@@ -113,9 +115,9 @@ export interface AdditionalBucket {
   /**
    * `ro`, `wo` or `rw`.
    *
-   * @default the mode of the access
+   * @default the mode of the access, which `""` also stands for
    */
-  accessMode?: pulumi.Input<AccessMode>;
+  accessMode?: pulumi.Input<OrNone<AccessMode>>;
 }
 
 /** Arguments of {@link BucketAccess}. */
@@ -294,6 +296,7 @@ export class BucketAccess extends DynamicResource {
 
   constructor(name: string, args: BucketAccessArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("BucketAccess", name, args);
+    args = withGuardedLimits(`BucketAccess ${name}`, args, options);
     rejectDeletedWith("BucketAccess", name, options);
     const opts = ignoringInputs(options, {
       bucket: ["bucketName", "bucketId", "bucketInfo"],

@@ -12,6 +12,8 @@ import { bucketReplacementOrder, rejectDeletedWith, replaceWithInput } from "../
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
+import { dataName } from "../../pulumi/inputs/limits";
+import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
 import type { BucketObjects } from "../../lifecycle/model";
 import { announceRetain } from "./retain-notice-resource";
 import { sharedSettingsInput } from "./settings/shared-settings";
@@ -186,6 +188,7 @@ export class Bucket extends DynamicResource {
 
   constructor(name: string, args: BucketArgs, opts: pulumi.CustomResourceOptions = {}) {
     requireArguments("Bucket", name, args);
+    args = withGuardedLimits(`Bucket ${name}`, args, opts, dataName);
     rejectDeletedWith("Bucket", name, opts);
     const outputs = {
       ...recordOutputs,

@@ -27,6 +27,7 @@ import type { BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./checking/bucket-guard";
 import { isBeingConfirmed } from "./checking/confirmation";
 import { guardDeclaredFilters } from "./settings/declared-rules";
+import { ignoringWrittenDefaults } from "./settings/written-defaults";
 import { replacedTerms, warnOfGainedRights } from "../gained-rights";
 import { knownContract } from "../../contracts/registry";
 
@@ -60,10 +61,10 @@ export function createProvider(ctx: RunContext) {
     },
 
     diff(_id, olds, news, step) {
-      const result = diff(ctx, olds, news, step);
+      const result = diff(ctx, olds, ignoringWrittenDefaults(olds, news), step);
       if (result.replaces?.length) return result;
       const isDeclared = step.reason === "program";
-      if (isDeclared) guardDeclaredFilters(ctx, olds, news, step.history.options);
+      if (isDeclared) guardDeclaredFilters(olds, news, step.history.options);
       const changes =
         diffSettings(ctx, olds, news, step) ||
         result.changes === true ||

@@ -172,7 +172,7 @@ export async function diff(
       // With an unknown value in its spec, the claim may still be replaced.
       if (!containsUnknown(news.spec)) {
         const rulesOf = ({ spec }: ControlledInputs) => rulesOfParameters(spec["additionalConfig"]);
-        guardFilters(ctx.log, olds.bucketName ?? pathOf(olds), rulesOf(olds), rulesOf(news));
+        guardFilters(olds.bucketName ?? pathOf(olds), rulesOf(olds), rulesOf(news));
       }
       ctx.objectUsage.use(olds.uid);
       if (olds.claimUid !== undefined) account.record.use(account);

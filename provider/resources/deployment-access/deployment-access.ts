@@ -8,6 +8,7 @@ import { accessReplacementOrder, rejectDeletedWith, ignoringInputs } from "../..
 import { DynamicResource, parentUrn, type DeepInput } from "../../pulumi/resource";
 import { existingAccountInputs, isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
+import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
 import type { WorkloadSecret } from "../../run/access-records";
@@ -128,6 +129,7 @@ export class DeploymentAccess extends DynamicResource {
 
   constructor(name: string, args: DeploymentAccessArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("DeploymentAccess", name, args);
+    args = withGuardedLimits(`DeploymentAccess ${name}`, args, options);
     rejectDeletedWith("DeploymentAccess", name, options);
     const opts = ignoringInputs(options, {
       deployment: ["deploymentName", "deploymentId", "deploymentInfo"],

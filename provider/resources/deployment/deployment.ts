@@ -17,6 +17,8 @@ import { originInput } from "../../pulumi/origin";
 import { DynamicResource, parentUrn } from "../../pulumi/resource";
 import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
+import { dataName } from "../../pulumi/inputs/limits";
+import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
 import type { BucketObjects } from "../../lifecycle/model";
 import { withCode } from "../../util/errors";
 
@@ -140,6 +142,7 @@ export class Deployment extends DynamicResource {
 
   constructor(name: string, args: DeploymentArgs, options: pulumi.CustomResourceOptions = {}) {
     requireArguments("Deployment", name, args);
+    args = withGuardedLimits(`Deployment ${name}`, args, options, dataName);
     rejectDeletedWith("Deployment", name, options);
     const opts = ignoringInputs(options, {
       deploymentName: ["name"],

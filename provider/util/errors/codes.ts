@@ -13,9 +13,11 @@ export type ErrorCode =
 interface InputCodes {
   /** An argument is missing, unknown or has an invalid value. Correct the argument that the message names. */
   InvalidArgument: never;
+  /** An output resolves to nothing in an input that narrows a key, filters an expiry, protects data or selects existing data. Correct the output, or write the input's [value for "none"](missing-outputs.md). */
+  MissingOutput: never;
   /** Two resources of the program use the same name for a bucket, account, driver or Kubernetes object. Rename one. */
   DuplicateName: never;
-  /** The resource does not support `import`, `deletedWith` or lookup by id. Remove the option. Adopt buckets with `existingBucketId`. */
+  /** The resource does not support `import`, `deletedWith` or lookup by id, or an option that would replace a component has no effect. Remove the option. Adopt buckets with `existingBucketId`, and replace keys with `rotation.trigger`. */
   UnsupportedOption: never;
   /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). For a transformation, see [Labels and annotations](labels.md). */
   OptionIgnored: never;

@@ -288,7 +288,6 @@ describe("AppBucket", () => {
     "a bad Secret name": [() => ({ driver: newDriver(), secretName: "My_Secret" }), "secretName"],
     "a bad access mode": [() => ({ driver: newDriver(), accessMode: "readonly" }), '"ro"'],
     "a prefix without a slash": [() => ({ driver: newDriver(), prefix: "a" }), 'prefix must end with "/"'],
-    "an empty prefix": [() => ({ driver: newDriver(), prefix: pulumi.output("") }), "prefix is empty"],
     "deletePrefixes on a key that can delete everything": [
       () => ({ driver: newDriver(), deletePrefixes: ["locks/"] }),
       "set allowDelete to false",

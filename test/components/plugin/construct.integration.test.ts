@@ -168,13 +168,11 @@ describe("the plugin's components", () => {
     const request = new ConstructRequest()
       .setResourceHooks(new ConstructRequest.ResourceHooksBinding().setBeforeDeleteList(["backup"]))
       .setCustomtimeouts(new ConstructRequest.CustomTimeouts())
-      .setReplaceonchangesList(["namespace"])
       .setDeletebeforereplace(true);
     await construct("index:AppBucket", "hooked", app, request);
     assert.deepEqual(
       takeWarnings().map((message) => /^\[\w+\] AppBucket hooked: the \w+ \w+/.exec(message)?.[0]),
       [
-        "[OptionIgnored] AppBucket hooked: the option replaceOnChanges",
         "[OptionIgnored] AppBucket hooked: the option deleteBeforeReplace",
         "[HookTooLate] AppBucket hooked: the beforeDelete hook",
       ],
@@ -291,7 +289,45 @@ describe("the plugin's components", () => {
       [["old", "my:index:Old"]],
     );
     assert.deepEqual([child?.protect, child?.ignorechangesList], [true, ["settings.versioning"]]);
-    assert.match(takeWarnings().join(), /^\[OptionIgnored\] AppBucket options: the option replaceWith /);
+    assert.match(stopOf("options"), /^UnsupportedOption AppBucket options: the option replaceWith /);
+    assert.deepEqual(takeWarnings(), []);
+  });
+
+  /** The error that the provider of a component's bucket will raise. */
+  function stopOf(name: string): string {
+    const { code, text } = readRecord(monitor.of("Bucket", name).inputs["__stop"]);
+    return [code, text].join(" ").trim();
+  }
+
+  it("stops the children if a limit is an output without a value, however the language sends it", async () => {
+    const missing = output({ value: null, dependencies: [namespaceUrn] });
+    const withDependency = () => {
+      const request = new ConstructRequest();
+      const dependencies = new ConstructRequest.PropertyDependencies().setUrnsList([namespaceUrn]);
+      request.getInputdependenciesMap().set("prefix", dependencies);
+      return request;
+    };
+    await construct("index:AppBucket", "limit-as-output", { ...app, prefix: missing });
+    await construct("index:AppBucket", "limit-as-null", { ...app, prefix: null }, withDependency());
+    await construct("index:AppBucket", "limit-as-absent", app, withDependency());
+    for (const name of ["limit-as-output", "limit-as-null", "limit-as-absent"])
+      assert.match(stopOf(name), /^MissingOutput .*: prefix is an output .* write prefix: ""/);
+
+    const lifecycleRules = [{ id: "tmp", expirationDays: 1, prefix: missing }];
+    await construct("index:AppBucket", "nested", { ...app, settings: { lifecycleRules } });
+    assert.match(stopOf("nested"), /^MissingOutput .*: settings\.lifecycleRules\[0\]\.prefix is/);
+
+    await construct("index:AppBucket", "omitted", { ...app, prefix: null, region: missing });
+    await construct("index:AppBucket", "none", {
+      ...app,
+      prefix: "",
+      existingBucketId: output({ value: "" }),
+    });
+    await construct("index:AppBucket", "unknown", {
+      ...app,
+      prefix: output({ dependencies: [namespaceUrn] }),
+    });
+    assert.deepEqual(["omitted", "none", "unknown"].map(stopOf), ["", "", ""]);
   });
 
   it("sets up each cluster once, under a name that does not depend on the order", async () => {

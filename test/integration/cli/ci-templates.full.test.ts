@@ -155,9 +155,9 @@ describe("the workflow templates", function () {
       assert.match(github.comments()[0] ?? "", /review passed:\*\* no findings/);
       assert.equal(github.comments().length, 1);
 
-      stack.write(`${program}\nnew cosi.Bucket("wrong", { driver: store, name: "" });`);
+      stack.write(`${program}\nnew cosi.Bucket("wrong", { driver: store, name: "n".repeat(64) });`);
       assert.equal((await run("preview.yml")).failed, "Verdict");
-      assert.match(github.comments()[0] ?? "", /The review failed:[^]*name is empty/);
+      assert.match(github.comments()[0] ?? "", /The review failed:[^]*name has 64/);
       stack.write(program);
     });
 

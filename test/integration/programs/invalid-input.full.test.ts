@@ -101,9 +101,11 @@ describe("bad input, on a real API server", function () {
       assertCode(error, "InvalidArgument", "resource 'photos'", /\] name has 64 .* 63/);
     });
 
-    it("an empty id for an existing bucket", async () => {
-      const error = await refusedInPreview('new cosi.Bucket("photos", { driver, existingBucketId: "" });');
-      assertCode(error, "InvalidArgument", "resource 'photos'", "existingBucketId is empty");
+    it("a missing output for an existing bucket", async () => {
+      const error = await refusedInPreview(
+        'new cosi.Bucket("photos", { driver, existingBucketId: Promise.resolve(undefined as never) });',
+      );
+      assertCode(error, "MissingOutput", "Bucket photos", 'write existingBucketId: ""');
     });
 
     it("policy Delete for an existing bucket", async () => {

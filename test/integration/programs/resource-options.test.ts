@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { Page } from "../../support/docs/page";
 import { runInline, type InlineResult } from "../../support/programs/inline";
 import {
+  failureOf,
   nameOf,
   rows,
   subjects,
@@ -103,9 +104,10 @@ describe("each resource option, on the real engine", function () {
 
   async function verdictSeen(option: Option, row: Row, subject: Subject): Promise<string> {
     const name = nameOf(option, subject);
-    if (subject === "core" && row.failsCore !== undefined) {
+    const failure = failureOf(row, subject);
+    if (failure !== undefined) {
       const { succeeded, errors } = await runInline(stack, "preview", program, { UPDATE: "1", ONLY: name });
-      return !succeeded && row.failsCore.test(errors) ? "Rejected" : errors;
+      return !succeeded && failure.test(errors) ? "Rejected" : errors;
     }
     const observed = observe(name);
     const rejection = observed.notes.find((note) => note.startsWith("rejected "));

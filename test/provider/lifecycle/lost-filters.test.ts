@@ -7,26 +7,24 @@ import {
   type FilteredRule,
 } from "../../../provider/lifecycle/lost-filters";
 import { CosiError } from "../../../provider/util/errors";
-import { Logger } from "../../../provider/util/logger";
 import { unknownValue } from "../../../provider/util/values";
 
-/** The error or the warnings of a change. */
+/** The error of a change, if any. */
 function outputOf(before: FilteredRule[], after: FilteredRule[]): string {
-  const lines: string[] = [];
-  const log = new Logger();
-  log.redirect((line) => lines.push(line));
   try {
-    guardFilters(log, "photos", before, after);
+    guardFilters("photos", before, after);
   } catch (error) {
     assert.ok(error instanceof CosiError);
     return error.message;
   }
-  return lines.join("\n");
+  return "";
 }
 
 const passes = /^$/;
-const rejects = (lost: string) => new RegExp(`^\\[DataProtected\\] .*its filter \\(${lost}\\)`);
-const warns = (lost: string) => new RegExp(`^warning: bucket photos: .*its filter \\(${lost}\\)`);
+const rejects = (lost: string) =>
+  new RegExp(`^\\[DataProtected\\] Every object .*lost its filter \\(${lost}\\)`);
+const rejectsPart = (lost: string) =>
+  new RegExp(`^\\[DataProtected\\] More objects .*lost a part of its filter \\(${lost}\\)`);
 
 describe("a changed rule of settings.lifecycleRules", () => {
   const rules = (fields: object, isSecret = false) =>
@@ -43,12 +41,12 @@ describe("a changed rule of settings.lifecycleRules", () => {
     ["loses its minimum size", above, {}, rejects("minimum size")],
     ["loses its maximum size", below, {}, rejects("maximum size")],
     ["loses every condition", all, {}, rejects("prefix, tags, minimum size, maximum size")],
-    ["keeps only its prefix", all, prefix, warns("tags, minimum size, maximum size")],
-    ["keeps only its tags", all, tags, warns("prefix, minimum size, maximum size")],
-    ["keeps only its minimum size", all, above, warns("prefix, tags, maximum size")],
-    ["keeps only its maximum size", all, below, warns("prefix, tags, minimum size")],
-    ["gets a shorter prefix", { prefix: "tmp/a/" }, prefix, warns("prefix")],
-    ["loses one of two tags", { tags: { kind: "log", team: "a" } }, tags, warns("tags")],
+    ["keeps only its prefix", all, prefix, rejectsPart("tags, minimum size, maximum size")],
+    ["keeps only its tags", all, tags, rejectsPart("prefix, minimum size, maximum size")],
+    ["keeps only its minimum size", all, above, rejectsPart("prefix, tags, maximum size")],
+    ["keeps only its maximum size", all, below, rejectsPart("prefix, tags, minimum size")],
+    ["gets a shorter prefix", { prefix: "tmp/a/" }, prefix, rejectsPart("prefix")],
+    ["loses one of two tags", { tags: { kind: "log", team: "a" } }, tags, rejectsPart("tags")],
     ["gets another prefix", prefix, { prefix: "logs/" }, passes],
     ["gains a filter", {}, all, passes],
     ["gets a new id", prefix, { id: "all" }, passes],
@@ -64,7 +62,7 @@ describe("a changed rule of settings.lifecycleRules", () => {
     ["has a prefix that the preview does not know", all, { prefix: unknownValue }, passes],
   ];
   for (const [title, before, after, expected] of rows) {
-    it(`${expected === passes ? "passes" : "is reported"} if it ${title}`, () => {
+    it(`${expected === passes ? "passes" : "is rejected"} if it ${title}`, () => {
       assert.match(outputOf(rules(before), rules(after)), expected);
     });
   }
@@ -131,7 +129,7 @@ describe("a changed rule of bucketLifecycle", () => {
       "loses one of two tags",
       [{ Filter: { And: { Tags: [tag, otherTag] } } }],
       [{ Filter: { Tag: tag } }],
-      warns("tags"),
+      rejectsPart("tags"),
     ],
     ["expires everything on a date", [prefix], [{ Expiration: { Date: "2030-01-01" } }], rejects("prefix")],
     [
@@ -148,7 +146,7 @@ describe("a changed rule of bucketLifecycle", () => {
     ["becomes equal to another rule, and neither has an ID", [prefix, {}], [{}, {}], rejects("prefix")],
   ];
   for (const [title, before, after, expected] of rows) {
-    it(`${expected === passes ? "passes" : "is reported"} if it ${title}`, () => {
+    it(`${expected === passes ? "passes" : "is rejected"} if it ${title}`, () => {
       assert.match(outputOf(rules(...before), rules(...after)), expected);
     });
   }

@@ -6,7 +6,6 @@ import {
   rulesOfSettings,
   type FilteredRule,
 } from "../../../lifecycle/lost-filters";
-import type { RunContext } from "../../../run/context";
 import type { Options } from "../../../run/steps";
 import { containsUnknown, isUnknown, sameValue, secretOutput } from "../../../util/values";
 import type { BucketInputs, BucketOutputs } from "../state";
@@ -27,12 +26,7 @@ export function withDeclaredRules(refreshed: BucketOutputs, olds: BucketOutputs)
 }
 
 /** Applies {@link guardFilters} to a bucket that `diff` does not replace. */
-export function guardDeclaredFilters(
-  ctx: RunContext,
-  olds: BucketOutputs,
-  news: BucketInputs,
-  options: Options,
-): void {
+export function guardDeclaredFilters(olds: BucketOutputs, news: BucketInputs, options: Options): void {
   // With one of these unknown, the update may still replace the bucket.
   const identity = [news.name, news.existingBucketId, news.parametersChange ?? news.parameters];
   if (containsUnknown(identity) || isUnknown(news.settings)) return;
@@ -40,7 +34,7 @@ export function guardDeclaredFilters(
     olds.__declaredRules === undefined || options.__ignoresFilters === true
       ? olds.settings?.lifecycleRules
       : (JSON.parse(olds.__declaredRules) as Settings["lifecycleRules"]);
-  guardFilters(ctx.log, olds.name, rulesOf(olds, declared), rulesOf(news, news.settings?.lifecycleRules));
+  guardFilters(olds.name, rulesOf(olds, declared), rulesOf(news, news.settings?.lifecycleRules));
 }
 
 /** The setting overrides the parameter, and an adopted bucket gets no parameters. */

@@ -160,7 +160,6 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
       [{ connectionLimit: 1.5 }, "connectionLimit must be"],
       [{ extensions: ["citext", "a,b"] }, "extensions[1]"],
       [{ databaseName: "postgres" }, "databaseName is reserved"],
-      [{ databaseName: "" }, "databaseName is empty"],
       [{ databaseName: "a", existingDeploymentId: "b" }, "databaseName differs"],
     ] as const)
       assertCode(await failingUp(args), "InvalidArgument", text);

@@ -171,7 +171,7 @@ describe("the review of a preview, compared with the subsequent up", function ()
 
   it("explains why there is nothing to review if the preview fails", async () => {
     const { folder, environment, variables } = stack;
-    stack.write(`${flow.programHead()}new cosi.Bucket("x", { driver, name: "" });`);
+    stack.write(`${flow.programHead()}new cosi.Bucket("x", { driver, name: "n".repeat(64) });`);
     const env = { ...environment.env, ...variables };
     const cli = path.join(__dirname, "../../../../dist/cli/main.js");
     const found = await run(cli, ["review"], folder, {
@@ -179,7 +179,7 @@ describe("the review of a preview, compared with the subsequent up", function ()
       PATH: `${path.dirname(environment.pulumi)}:${env["PATH"] ?? ""}`,
     });
     assert.equal(found.code, 3);
-    assert.match(found.text, /The preview in this folder failed: .*Bucket resource 'x' .*name is empty/);
+    assert.match(found.text, /The preview in this folder failed: .*Bucket resource 'x' .*name has 64/);
   });
 });
 

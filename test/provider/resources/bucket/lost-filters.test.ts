@@ -21,17 +21,15 @@ const parameter = (...rules: object[]) => {
   return { parameters: { bucketLifecycle: JSON.stringify({ Rules }) }, parametersChange: "resend" };
 };
 
-/** The warnings about filters in the preview of an edit. */
-async function preview(before: Properties, after: Properties): Promise<string[]> {
+async function preview(before: Properties, after: Properties): Promise<void> {
   beginRun();
   const { inputs: olds } = await bucket.check({}, { ...base, ...before });
   beginRun();
-  const lines = await printed(async () => {
+  await printed(async () => {
     const { inputs, failures } = await bucket.check(olds, { ...base, ...after });
     assert.deepEqual(failures, []);
     await bucket.diff({ ...olds, bucketId: "logs", adopted: false, schemaVersion: 1 }, inputs);
   });
-  return lines.filter((line) => line.includes("filter"));
 }
 
 describe("a lifecycle rule that loses its filter", () => {
@@ -75,9 +73,11 @@ describe("a lifecycle rule that loses its filter", () => {
     ],
   };
   for (const [name, edit] of Object.entries(partial)) {
-    it(`warns for ${name}`, async () => {
-      assert.match(String(await preview(...edit)), /^warning: bucket logs: .*a part of its filter/);
-    });
+    it(`is rejected for ${name}`, () =>
+      assert.rejects(
+        preview(...edit),
+        errorWith("DataProtected", "bucket logs", "a part of its filter", "new id"),
+      ));
   }
 
   const accepted: Edits = {
@@ -100,9 +100,7 @@ describe("a lifecycle rule that loses its filter", () => {
     ],
   };
   for (const [name, edit] of Object.entries(accepted)) {
-    it(`is not reported for ${name}`, async () => {
-      assert.deepEqual(await preview(...edit), []);
-    });
+    it(`passes for ${name}`, () => assert.doesNotReject(preview(...edit)));
   }
 
   it("is named by its position if it is secret", async () => {

@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../../index";
-import { nameOf, rows, subjects, type Context, type Options, type Subject } from "./table";
+import { failureOf, nameOf, rows, subjects, type Context, type Options, type Subject } from "./table";
 
 const { UPDATE, ONLY, THEIR_KUBECONFIG: kubeconfig = "" } = process.env;
 const update = UPDATE === "1" ? 1 : 2;
@@ -35,7 +35,7 @@ function dependencies() {
   return { bucketClass, bucketAccessClass, bucketClaim, leader };
 }
 
-const shared = ONLY === undefined ? dependencies() : undefined;
+const shared = ONLY?.startsWith("core-") ? undefined : dependencies();
 const group = new pulumi.ComponentResource(`test:index:${update === 1 ? "First" : "Second"}Group`, "group");
 const urnOf = (type: string, name: string) => `urn:pulumi:test::program::${type}::${name}`;
 
@@ -53,7 +53,7 @@ function create(subject: Subject, name: string, opts: Options, more: object): pu
     const settings = { tags: { ...applied, ignored: ignored.value } };
     return new cosi.Bucket(name, { ...discarded, settings, ...more }, opts);
   }
-  if (shared === undefined) throw new Error("ONLY must name a core resource");
+  if (shared === undefined) throw new Error("a component needs its dependencies");
   const { bucketClass, bucketAccessClass, bucketClaim } = shared;
   switch (subject) {
     case "app":
@@ -83,7 +83,7 @@ function declare(subject: Subject, name: string): void {
     for (const [, { options }] of own) options(contextOf(subject, name));
     return;
   }
-  if (subject === "core" && row.failsCore !== undefined && ONLY === undefined) return;
+  if (failureOf(row, subject) !== undefined && ONLY === undefined) return;
   const context = contextOf(subject, name);
   const opts = own.reduce<Options>((all, [, { options }]) => pulumi.mergeOptions(all, options(context)), {});
   const register = () => {

@@ -65,6 +65,8 @@ export interface Row {
   readonly skips?: readonly Subject[];
   /** The error of a core resource that its constructor does not reject. It needs a preview of its own. */
   readonly failsCore?: RegExp;
+  /** A provider rejects it on a component with data or a key, which needs a preview of its own. A class only warns. */
+  readonly isDecisive?: true;
 }
 
 const isReplaced = ({ changed }: Observed) => changed.some(({ op }) => op === "replace");
@@ -171,19 +173,25 @@ export const table: Readonly<Record<Option, Row>> = {
     hadEffect: ({ notes }) => notes.some((note) => note.startsWith("migration ") && isOfCustom(note)),
   },
   replacementTrigger: {
-    verdicts: ["Warns", "Works", "Ignored"],
+    isDecisive: true,
+    skips: ["claim", "access"],
+    verdicts: ["Rejected", "Works", "Ignored"],
     alone: ["core", "parent"],
     options: ({ update }) => ({ replacementTrigger: update }),
     hadEffect: isReplaced,
   },
   replaceWith: {
-    verdicts: ["Warns", "Works", "Ignored"],
+    isDecisive: true,
+    skips: ["app", "claim", "access"],
+    verdicts: ["Rejected", "Works", "Ignored"],
     alone: ["core", "parent"],
     options: ({ leader }) => ({ replaceWith: [leader] }),
     hadEffect: isReplaced,
   },
   replaceOnChanges: {
-    verdicts: ["Warns", "Warns", "Ignored"],
+    isDecisive: true,
+    skips: ["app", "claim", "access"],
+    verdicts: ["Rejected", "Warns", "Ignored"],
     options: ({ changedArguments: [applied] }) => ({ replaceOnChanges: [applied] }),
     hadEffect: isReplaced,
   },
@@ -291,7 +299,9 @@ export const table: Readonly<Record<Option, Row>> = {
     hadEffect: ({ hasFailed }) => hasFailed,
   },
   import: {
-    verdicts: ["Warns", "Rejected", "Ignored"],
+    isDecisive: true,
+    skips: ["app", "claim", "access"],
+    verdicts: ["Rejected", "Rejected", "Ignored"],
     options: () => ({ import: "existing" }),
     hadEffect: ({ created }) => created.some(({ op }) => op === "import"),
   },
@@ -302,7 +312,8 @@ export const table: Readonly<Record<Option, Row>> = {
     hadEffect: ({ created }) => created.some(({ op }) => op === "read"),
   },
   urn: {
-    verdicts: ["Warns", "Works", "Ignored"],
+    isDecisive: true,
+    verdicts: ["Rejected", "Works", "Ignored"],
     alone: ["app", "core", "parent"],
     skips: ["class", "claim", "access"],
     options: ({ twinUrn }) => ({ urn: twinUrn }),
@@ -312,7 +323,17 @@ export const table: Readonly<Record<Option, Row>> = {
 
 export const rows = Object.entries(table) as [Option, Row][];
 
-export function verdictOf({ verdicts: [component, core, parent] }: Row, subject: Subject): Verdict {
+/** The error with which the subject fails a whole preview, if it does. */
+export function failureOf({ failsCore, isDecisive }: Row, subject: Subject): RegExp | undefined {
+  if (subject === "core") return failsCore;
+  return isDecisive && subject === "app" ? /\[UnsupportedOption\] AppBucket .* has no effect/ : undefined;
+}
+
+export function verdictOf(
+  { verdicts: [component, core, parent], isDecisive }: Row,
+  subject: Subject,
+): Verdict {
+  if (isDecisive && subject === "class") return "Warns";
   return subject === "core" ? core : subject === "parent" ? parent : component;
 }
 

@@ -38,6 +38,7 @@ module.exports = function declare(declarations) {
     if (Array.isArray(value)) return value.map(resolve);
     if (typeof value !== "object" || value === null) return value;
     if (value.$secret !== undefined) return pulumi.secret(value.$secret);
+    if ("$output" in value) return pulumi.output(resolve(value.$output) ?? undefined);
     if (value.$resource !== undefined) {
       const resource = resources.get(value.$resource);
       return value.output === undefined ? resource : resource[value.output];

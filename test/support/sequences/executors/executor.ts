@@ -6,7 +6,7 @@ export interface Reference {
   readonly output?: string;
 }
 
-/** A resource of the program, as JSON. Arguments and options can contain references. */
+/** A resource of the program, as JSON. Arguments and options can contain references, and `{ $output: value }`. */
 export interface Declaration {
   /** The path of a class that `pulumi-cosi` exports, `FakeWorkload`, `Parent` or `Script`. */
   readonly type: string;

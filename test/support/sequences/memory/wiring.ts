@@ -51,6 +51,7 @@ export function wireInMemory(
   stores: readonly TestStore[],
   apiServer: FakeApiServer,
   timeline: Timeline | undefined,
+  databases = timeline?.databases,
 ): () => void {
   const undo: (() => void)[] = [];
   const replace = (target: unknown, name: string, value: unknown): void => {
@@ -72,7 +73,7 @@ export function wireInMemory(
         kind: "socket",
         path: __filename,
         address: "unix:///fake.sock",
-        services: isForDatabases ? timeline?.databases.services : serve(variables).services,
+        services: isForDatabases ? databases?.services : serve(variables).services,
       },
       exited: () => undefined,
       lastLines: () => Promise.resolve([]),

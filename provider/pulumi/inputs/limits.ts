@@ -1,0 +1,93 @@
+// The arguments that narrow a key, filter an expiry, protect data or select existing data. An argument has the same
+// meaning in every class that has it, unless the class passes an exception.
+
+/** A guarded argument, or a part of one. */
+export interface Limit {
+  /** The explicit value for "none". Without one, the program can only omit the input. */
+  readonly none?: unknown;
+  /** No provider knows that value, so the input is omitted in its place. */
+  readonly omitsNone?: true;
+  /** The input decides which resources are declared, so an output cannot have that value. */
+  readonly isNonePlain?: true;
+  /** That value also resets a setting that was made outside Pulumi, which an omitted input does not. */
+  readonly resets?: true;
+  /** Only its parts are guarded. */
+  readonly isContainer?: true;
+  readonly members?: Limits;
+  /** For each item of a list, and each entry of a map. */
+  readonly each?: Limit;
+}
+
+export type Limits = Readonly<Record<string, Limit | undefined>>;
+
+const omitted = (none: unknown): Limit => ({ none, omitsNone: true });
+const within = (members: Limits): Limit => ({ isContainer: true, members });
+const listOf = (members: Limits): Limit => ({ isContainer: true, each: within(members) });
+
+/** An optional name or ID. */
+const optionalText = omitted("");
+
+/** An optional text whose presence decides which resources a component declares. */
+export const decidingText: Limit = { ...optionalText, isNonePlain: true };
+
+/** The claim that alone may bind a static bucket or deployment. */
+export const reservation: Limit = { members: { namespace: {}, name: {} } };
+
+/** Only the driver knows which of its parameters are limits, so all are guarded. Each tag of a filter is one. */
+const map: Limit = { none: {}, each: {} };
+
+const policy: Limit = { none: "Retain" };
+const furtherBuckets = listOf({ accessMode: optionalText });
+
+const settings: Limit = {
+  none: {},
+  members: {
+    versioning: { none: false, resets: true },
+    policy: { none: "", resets: true },
+    lifecycleRules: listOf({
+      enabled: { none: true },
+      prefix: { none: "" },
+      tags: map,
+      objectSizeGreaterThan: omitted(0),
+      objectSizeLessThan: omitted(0),
+      newerNoncurrentVersions: omitted(0),
+    }),
+    // An empty `objectLock` enables the lock for good.
+    objectLock: { ...omitted({ mode: "OFF" }), members: { mode: optionalText, days: omitted(0) } },
+    encryption: { ...omitted({ algorithm: "" }), members: { kmsKeyId: optionalText } },
+  },
+};
+
+/** The exception for a core Bucket or Deployment. The `name` of any other resource selects no data. */
+export const dataName: Limits = { name: optionalText };
+
+export const limits: Limits = {
+  // Rights
+  accessMode: { none: "rw" },
+  prefix: optionalText,
+  allowDelete: { none: true },
+  accessParameters: map,
+  additionalBuckets: furtherBuckets,
+  additionalBucketClaims: furtherBuckets,
+  policyActions: { none: {}, members: { allow: { none: [] }, deny: { none: [] } } },
+  existingAccount: omitted({ accountId: "" }),
+  s3: within({ permissionsBoundary: optionalText }),
+  // Protection
+  deletionPolicy: policy,
+  reclaimPolicy: policy,
+  protectData: { none: true },
+  settings,
+  // Existing data
+  existingBucketId: optionalText,
+  existingDeploymentId: optionalText,
+  existingBucketName: decidingText,
+  existingDeploymentName: decidingText,
+  bucketName: optionalText,
+  databaseName: optionalText,
+  deploymentName: optionalText,
+  bucketIdentifier: map,
+  // Any of the three
+  parameters: map,
+  deploymentContext: map,
+  additionalConfig: map,
+};
