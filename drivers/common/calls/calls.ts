@@ -16,6 +16,7 @@ import {
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
 import { errorText } from "../../../provider/util/error-text";
+import { escapeControls } from "../../../provider/util/printable";
 import type { DriverError, ErrorKind } from "../driver-error";
 import type { Log, LogFields } from "../log";
 import { withCallId } from "./call-id";
@@ -135,7 +136,7 @@ export class Calls {
             this.log.error("call failed", line(code, { error: name, reason: message }));
             const details = isGuarded ? error.message : name === undefined ? message : `${name}: ${message}`;
             // A lone surrogate cannot be encoded in a header.
-            callback({ code, details: details.toWellFormed(), metadata: trailers });
+            callback({ code, details: escapeControls(details.toWellFormed()), metadata: trailers });
           },
         )
         .catch((fault: unknown) => {
@@ -171,7 +172,7 @@ export class Calls {
         withOrigin(metadata, () => call.handle(request, owner, requestId, succession, isInCopy)),
       ),
     );
-    for (const warning of warnings) {
+    for (const warning of escapeControls(warnings)) {
       this.log.info("warning", { rpc: call.rpc, ...call.subject(request), warning });
       trailers.add(warningMetadata, Buffer.from(warning));
     }

@@ -70,6 +70,7 @@ describe("driver calls", () => {
     ["the second half of one", "\ude00", "\ufffd"],
     ["halves in the wrong order", "\ude00\ud83d", "\ufffd\ufffd"],
     ["a whole one", "😀", "😀"],
+    ["escapes for control characters", "a\n::error::\u001b[2J", "a\\u{a}::error::\\u{1b}[2J"],
   ] as const) {
     it(`return an error message with ${what} [GRPC-058] [DEP-052]`, async () => {
       explain = () => new DriverError("invalid-argument", `"${text}" is none`);
