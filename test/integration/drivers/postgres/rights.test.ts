@@ -78,7 +78,6 @@ describe("privileges of PostgreSQL driver accounts", function () {
         `ALTER DATABASE "${database}" RENAME TO taken`,
         `ALTER DATABASE "${database}" CONNECTION LIMIT 1`,
         `ALTER DATABASE "${database}" SET search_path = x`,
-        `GRANT CONNECT ON DATABASE "${database}" TO PUBLIC`,
         `DROP DATABASE "${other}"`,
         `CREATE DATABASE "${admin.name()}"`,
         `CREATE ROLE "${admin.name()}"`,
@@ -88,11 +87,14 @@ describe("privileges of PostgreSQL driver accounts", function () {
         "CREATE EXTENSION file_fdw",
         "COPY (SELECT 1) TO PROGRAM 'true'",
       ];
-      for (const statement of statements) {
-        const obstacle = await admin.errorCodeOf(login, statement);
-        // Granting a privilege that the role lacks causes a warning, not an error.
-        assert.ok(obstacle === DENIED || statement.startsWith("GRANT"), `${String(obstacle)}: ${statement}`);
-      }
+      for (const statement of statements)
+        assert.equal(await admin.errorCodeOf(login, statement), DENIED, statement);
+      // Granting a privilege without the grant option causes a warning, not an error.
+      await admin.queryAs(login, `GRANT CONNECT ON DATABASE "${database}" TO PUBLIC`);
+      assert.deepEqual(
+        await admin.query(`SELECT has_database_privilege('public', '${database}', 'CONNECT') AS open`),
+        [{ open: false }],
+      );
       const dropped = await admin.errorCodeOf(
         { ...login, database: "postgres" },
         `DROP DATABASE "${database}"`,
