@@ -3,7 +3,7 @@
 import { inspectResource } from "../../policy/resources/inspected-resource";
 import { typeName } from "../../provider/models/descriptors";
 import { dynamicPrefix } from "../../provider/util/type-token";
-import { lostProtection } from "./databases";
+import { gainedOwnership, lostProtection } from "./databases";
 import type { Effect, Finding } from "./finding";
 import { parameterEffects } from "./parameters";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -107,6 +107,7 @@ function deploymentEffects({ before, after }: Edit): Effect[] {
   return applyingTo("new deployments", [
     ...loweredPolicy(subject, before, after),
     ...lostProtection(subject, before, after),
+    ...gainedOwnership(subject, before, after),
   ]);
 }
 

@@ -4,7 +4,7 @@ import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, dataKindOf, isData, nounOf, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
-/** Reports a database whose tables lose their protection. */
+/** Reports a database whose tables lose their protection, or whose logins gain the rights of its owner. */
 export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
   const previousOwners = findPreviousOwners(steps);
   return steps
@@ -14,14 +14,30 @@ export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
       const [owner] = previousOwners(step);
       const before = owner?.before;
       const isMoved = op === "replace" && owner !== step;
-      if (op === "same" || isMoved || before === undefined || after === undefined) return [];
+      if (op === "same" || after === undefined) return [];
+      if (isMoved || before === undefined) return adoptionFindings(step, after);
       const object = dataId({ before, name: step.name });
       const common = { ...subjectOf(step, before), object };
-      return lostProtection(`${nounOf(step)} ${object}`, before, after).map((effect) => ({
-        ...common,
-        ...effect,
-      }));
+      const subject = `${nounOf(step)} ${object}`;
+      return [...lostProtection(subject, before, after), ...gainedOwnership(subject, before, after)].map(
+        (effect) => ({
+          ...common,
+          ...effect,
+        }),
+      );
     });
+}
+
+/** A new database widens nothing, but an adopted one may already have `admin` logins. */
+function adoptionFindings(step: PlannedStep, after: PlannedState): Finding[] {
+  const id = after.inputs["existingDeploymentId"] ?? null;
+  if (id === null || !["create", "replace"].includes(step.op)) return [];
+  const object = readable(id) ?? step.name;
+  return gainedOwnership(`${nounOf(step)} ${object}`, { inputs: {}, outputs: {} }, after).map((effect) => ({
+    ...subjectOf(step, after),
+    object,
+    ...effect,
+  }));
 }
 
 /** Whether a deletion also drops the tables, or `undefined` if the preview hides that. */
@@ -49,6 +65,34 @@ export function lostProtection(subject: string, before: PlannedState, { inputs }
       category: "protection-lowered",
       what: `deleting ${subject} ${drops ? "will" : "may"} also drop its tables`,
       why: drops ? `${input} changed` : `the preview does not show ${input}`,
+    },
+  ];
+}
+
+/** `undefined` if the preview hides it. */
+function ownsDatabase(properties: PlannedState["inputs"]): boolean | undefined {
+  const value = properties["ownsDatabase"] ?? hiddenOrValue(properties, "parameters.ownsDatabase");
+  return isHidden(value) ? undefined : value === true || value === "true";
+}
+
+/** Reports `admin` logins that newly get the rights of the database's owner. */
+export function gainedOwnership(
+  subject: string,
+  before: Pick<PlannedState, "inputs" | "outputs">,
+  { inputs }: PlannedState,
+): Effect[] {
+  const stored = knownProperties(before);
+  const isApplied = ![stored["__pendingParameters"]].flat().includes("ownsDatabase");
+  const owns = ownsDatabase(inputs);
+  if (owns === false || (isApplied && ownsDatabase(stored) === true)) return [];
+  const input = (inputs["ownsDatabase"] ?? null) === null ? "parameters.ownsDatabase" : "ownsDatabase";
+  // A request keeps the parameters that it copied from its class.
+  if (input !== "ownsDatabase" && inputs["objects"] !== undefined) return [];
+  return [
+    {
+      category: "access-widening",
+      what: `the admin logins of ${subject} ${owns ? "will" : "may"} be able to alter and drop it`,
+      why: owns ? `${input} changed` : `the preview does not show ${input}`,
     },
   ];
 }

@@ -4,7 +4,19 @@ import type { AccountObservation } from "../../provider/resources/bucket-access/
 import { command } from "../../provider/util/quote";
 import type { Finding } from "./report";
 
-const kinds = ["key", "group", "policy", "right"] as const;
+type Label = Pick<Finding, "code" | "summary">;
+
+const extraRight: Label = { code: "extra-right", summary: "extra right" };
+
+/** By the kind of an extra. */
+const labels = new Map<string, Label>([
+  ["key", { code: "extra-key", summary: "extra key" }],
+  ["group", { code: "extra-group", summary: "extra group" }],
+  ["policy", { code: "extra-policy", summary: "extra policy" }],
+  ["right", extraRight],
+  ["borrowed", { code: "borrowed-rights", summary: "rights will end" }],
+  ["owner", { code: "changed-owner", summary: "owner changed" }],
+]);
 
 /** @param access The name of the access. */
 export function findingsOfExtras(access: string, { extras, unrecorded }: AccountObservation): Finding[] {
@@ -12,10 +24,10 @@ export function findingsOfExtras(access: string, { extras, unrecorded }: Account
     return [{ code: "missing-record", summary: "record missing", message: describeUnrecorded(unrecorded) }];
   return (extras?.found ?? []).map((extra) => {
     // A later driver may know more kinds.
-    const kind = kinds.find((known) => known === extra.kind) ?? "right";
-    const [code, { name }] = [`extra-${kind}` as const, extra];
+    const { code, summary } = labels.get(extra.kind) ?? extraRight;
+    const { name } = extra;
     const allow = command`--allow ${`${code}:${name}@${access}`}`;
     const message = `${describeExtra(extra)} If it is deliberate, pass ${allow}.`;
-    return { code, name, summary: `extra ${kind}`, message };
+    return { code, name, summary, message };
   });
 }

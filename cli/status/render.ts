@@ -31,6 +31,7 @@ const rightsCodes: readonly Finding["code"][] = [
   "extra-group",
   "extra-policy",
   "extra-right",
+  "borrowed-rights",
 ];
 
 export function renderTable(all: readonly AccessStatus[], view: View): string {

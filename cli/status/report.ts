@@ -107,6 +107,8 @@ export const findingCodes = [
   "extra-group",
   "extra-policy",
   "extra-right",
+  "borrowed-rights",
+  "changed-owner",
   "missing-record",
   "missing-secret",
   "changed-secret",

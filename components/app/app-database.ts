@@ -56,7 +56,7 @@ export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
   existingDeploymentId?: pulumi.Input<string>;
   /**
    * Driver-specific parameters of the database. A change replaces it with an empty one, except for `extensions`,
-   * `connectionLimit` and `onDelete` of the bundled driver.
+   * `connectionLimit`, `onDelete` and `ownsDatabase` of the bundled driver.
    *
    * @default the driver's defaults
    */

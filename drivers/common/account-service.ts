@@ -10,6 +10,7 @@ import {
   type RevokeUnrecordedAccountRequest,
   type UnrecordedAccount,
 } from "../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { escapeControls } from "../../provider/util/printable";
 import type { Calls } from "./calls/calls";
 import { checkRequired } from "./calls/fields";
 import type { Parameters } from "./parameters";
@@ -37,13 +38,16 @@ export interface RightsChange {
   readonly lost: string[];
 }
 
-/** A credential or a right that was added to an account. It may be deliberate, so a repair leaves it. */
+/**
+ * A credential or a right that was added to an account. It may be deliberate, so a repair leaves it. A right that is
+ * `borrowed` from an earlier account, and a database with another `owner`, are reported in the same way.
+ */
 export interface Extra {
-  readonly kind: "key" | "group" | "policy" | "right";
+  readonly kind: "key" | "group" | "policy" | "right" | "borrowed" | "owner";
   readonly name: string;
   /** Completes "The account has". */
   readonly description: string;
-  /** Completes "To remove it,". */
+  /** Completes "To remove it,". For `borrowed` and `owner`, it is a sentence without its full stop. */
   readonly remedy: string;
 }
 
@@ -114,12 +118,13 @@ export function accountService(checks: AccountChecks, calls: Calls): Service {
       subject,
       handle: async ({ keyId, secret, searchId, triesRights, ...account }: InspectAccountRequest) => {
         checkAccount(account);
-        const { key, rights, ...others } = await checks.inspect(
+        const inspection = await checks.inspect(
           account,
           { id: keyId, secret },
           searchId || undefined,
           triesRights,
         );
+        const { key, rights, ...others } = escapeControls(inspection);
         return InspectAccountResponse.create({
           ...others,
           ...(typeof key === "string" ? { key } : { keyUnchecked: key }),

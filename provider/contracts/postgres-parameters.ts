@@ -33,6 +33,7 @@ export const DEPLOYMENT_RULES = {
   locale: word("a locale"),
   icuLocale: word("a locale"),
   extensions: extensionList,
+  ownsDatabase: oneOf("true", "false"),
 } satisfies Rules;
 
 /** The keys of a grant and of a revoke's context. */

@@ -42,6 +42,7 @@ export const targets: readonly Target[] = [
   guard("drivers/s3/core/settings/risky-changes.ts"),
   guard("drivers/s3/core/bucket-contents.ts", "test/drivers/s3/core/emptyings.test.ts"),
   guard("drivers/s3/core/emptyings.ts"),
+  guard("drivers/postgres/core/families.ts"),
   ofReview("data", "data", "review"),
   ofReview("deletion", "data", "review", "protection", "deleted-with", "credentials"),
   ofReview("expiry", "settings", "parameters"),

@@ -15,13 +15,15 @@ import { quote } from "../../common/text";
 import type { ServerConfig } from "../config";
 import { accountSettings, checkAccountParameters } from "./account-parameters";
 import { type Accounts, unrecordedRole } from "./accounts";
-import { findRole, type Login } from "./catalog";
+import { borrowedExtra, findBorrowedRights, lendersOf } from "./borrowed-rights";
+import { findDeployment, findRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import { Connections } from "./connections";
 import { disableCopiedLogin } from "./copied-login";
 import { findExtras } from "./extras";
 import { describeLostMemberships } from "./memberships";
 import { rejectMissingRecords } from "./missing-records";
+import { findDatabaseExtras } from "./ownership";
 import { hasRecord, parseAccountRecord } from "./record";
 import { rolesOfMode } from "./role-names";
 import { newPassword } from "./scram";
@@ -101,8 +103,28 @@ export class LoginChecks implements AccountChecks {
       const key = row["disabled"] === true ? "disabled" : await this.#tryLogin(account, secret);
       const inspection: Inspection = { key, rights: { extra: [...new Set(extra)], lost } };
       if (searchId === undefined) return inspection;
-      return { ...inspection, extras: { found: await findExtras(session, login), unchecked: [] } };
+      return { ...inspection, extras: await this.#search(session, login) };
     });
+  }
+
+  async #search(session: Session, login: Login): Promise<NonNullable<Inspection["extras"]>> {
+    const { record } = login;
+    const found = [...(await findExtras(session, login)), ...(await findDatabaseExtras(session, record))];
+    const lenders = await lendersOf(session, record);
+    const { database } = await findDeployment(session, this.driver, record.deployment);
+    if (lenders.length === 0 || database?.ours !== true) return { found, unchecked: [] };
+    try {
+      const borrowed = await this.server.connected(record.deployment, (inside) =>
+        findBorrowedRights(inside, record, lenders),
+      );
+      return {
+        found: borrowed === undefined ? found : [...found, borrowedExtra(record, borrowed)],
+        unchecked: [],
+      };
+    } catch (error) {
+      const reason = `the rights of the earlier logins could not be read: ${reasonOf(error)}`;
+      return { found, unchecked: [{ reason, isPermanent: false }] };
+    }
   }
 
   /** See {@link disableCopiedLogin}. */

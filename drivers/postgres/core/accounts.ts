@@ -8,40 +8,29 @@ import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
 import { quote, shorten } from "../../common/text";
 import { accountSettings, type AccountSettings } from "./account-parameters";
-import { administratorOf, joinRoles, requireOtherRole } from "./administrator";
-import { findRole, holdingsOf, loginsOf, type FoundRole, type Login } from "./catalog";
+import { joinRoles, requireOtherRole } from "./administrator";
+import { findRole, hasDatabasePrivilege, holdingsOf, loginsOf, type FoundRole, type Login } from "./catalog";
 import { changing } from "./changes";
+import { endWriterRoles } from "./definer-functions";
 import type { Deployments } from "./deployments";
-import { chooseFamily, familyOf, isSameAccess, joinFamily, replaceInFamily } from "./families";
+import { chooseFamily, familyOf, isSameAccess, joinFamily } from "./families";
 import { findRoleKey } from "./former-roles";
-import { dropIdleHeirs, ensureHeir, ownsTablesOrFunctions } from "./heirs";
-import { disableLogin, enableLogin, terminateSessions } from "./login";
+import { describeGrant, MAX_WARNING } from "./grant-warnings";
+import { disableAdvice, disableLogin, enableLogin, terminateSessions } from "./login";
+import { removeLogin } from "./login-removal";
 import { copyRecordsAdvice, lacksRecords } from "./missing-records";
 import { checkRoleName, requireNameInDatabase } from "./names";
+import { explainOtherOwner } from "./ownership";
 import { withPreparedHint } from "./prepared";
 import { requireDropped } from "./read-back";
-import { grantMembership } from "./privileges";
-import { reassignOwned, reassignToRest, releaseElsewhere, releaseHere, type RoleRemoval } from "./reassign";
 import { formatRecord, requireSame, type AccountRecord } from "./record";
-import { carryRestrictions, restrictHeir, tablesHiddenBy } from "./restrictions";
-import { retryWhileInUse } from "./retries";
+import { carryRestrictions } from "./restrictions";
 import { newPassword } from "./scram";
 import type { Server } from "./server";
-import { toDriverError } from "./server-error";
+import { kindOf, reasonOf, toDriverError } from "./server-error";
 import type { Session } from "./session";
-import { identifier, identifiers, literal, sql } from "./sql";
-import {
-  grantRoles,
-  isNamedInDumps,
-  leavePlaceholder,
-  reclaimPlaceholder,
-  stableRoles,
-} from "./stable-roles";
-import { describeUnusableTables } from "./unusable-tables";
-
-/** Warnings are sent in a trailer. */
-const MAX_WARNING = 1_000;
-const MAX_WARNINGS = 4;
+import { identifier, literal, sql } from "./sql";
+import { grantRoles, reclaimPlaceholder, stableRoles } from "./stable-roles";
 
 /** An account and its current password. */
 export interface Grant {
@@ -106,16 +95,15 @@ export class Accounts {
       const verifier = await this.server.passwordValue(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);
-        const warnings = await this.server.connected(deployment, async (inside) => {
+        await this.#inDatabase(session, record, succession, async (inside) => {
           const copied = await inside.transaction(async () => {
             // A client's open transaction could otherwise block the password change.
             await this.server.unblock(inside, writeLogin(inside, record, exists, verifier), session);
             return old === undefined ? [] : this.#succeed(inside, session, old, record);
           });
           const replaced = old && isSameAccess(old.record, record, succession) ? old.record : undefined;
-          return [...copied, ...(await describeUnusableTables(inside, record, replaced))];
+          warnCaller(...copied, ...(await describeGrant(inside, record, replaced)));
         });
-        warnCaller(...warnings.slice(0, MAX_WARNINGS).map((warning) => shorten(warning, MAX_WARNING)));
       };
       await (exists ? updateExisting("the account", "reset its password", toDriverError, write) : write());
       issued();
@@ -139,7 +127,8 @@ export class Accounts {
     const change = { verb: "revoke", deployment, account: accountId } as const;
     await changing(this.server, this.driver, change, async (session) => {
       const role = await findRole(session, this.driver, accountId);
-      if (role === undefined) return;
+      if (role === undefined)
+        return session.transaction(() => endWriterRoles(session, this.driver, deployment));
       const record = role.hasRecord
         ? this.#requireRecord(role, deployment, accountId)
         : await this.#assumedRecord(session, role, deployment, await prove?.());
@@ -152,12 +141,67 @@ export class Accounts {
       await restoringLogin(session, role, leaving, async () => {
         await disableLogin(this.server, session, role, leaving);
         await requireFree(session);
-        await withPreparedHint(session, deployment, () => this.#remove(session, role, record, requireFree));
+        await this.#requireRemovable(session, role, deployment);
+        await withPreparedHint(session, deployment, () =>
+          removeLogin(this.server, this.deployments, session, { role, login: record, requireFree }),
+        );
       });
       // Catches a session that was still authenticating.
       await terminateSessions(session, role.oid);
       await requireDropped(session, this.driver, accountId);
     });
+  }
+
+  /**
+   * Runs a task in the database of a new login. If it cannot start, the error has a way to end the password that the
+   * login was to replace.
+   */
+  async #inDatabase<T>(
+    session: Session,
+    record: AccountRecord,
+    succession: Succession | undefined,
+    task: (inside: Session) => Promise<T>,
+  ): Promise<T> {
+    const progress = { hasStarted: false };
+    try {
+      await this.#checkOwner(session, record);
+      return await this.server.connected(record.deployment, (inside) => {
+        progress.hasStarted = true;
+        return task(inside);
+      });
+    } catch (error) {
+      if (progress.hasStarted || succession === undefined) throw error;
+      const old = await findPredecessor(session, record, succession).catch(() => undefined);
+      if (old === undefined) throw error;
+      throw new DriverError(kindOf(error), `${reasonOf(error)}. ${disableAdvice(old.name)}`, {
+        cause: error,
+      });
+    }
+  }
+
+  /** Warns if the database's owner was changed by hand. @throws DriverError if the login then could not connect. */
+  async #checkOwner(session: Session, record: AccountRecord): Promise<void> {
+    const other = (await this.deployments.find(session, record.deployment)).database?.otherOwner;
+    if (other === undefined) return;
+    const cause = explainOtherOwner(record, other);
+    // The server would only warn that it has granted nothing.
+    if (!other.isUsable && accountSettings(record.parameters).mode === "connect")
+      throw new DriverError(
+        "failed-precondition",
+        `the administrator cannot let a login connect, because ${cause}`,
+      );
+    warnCaller(cause);
+  }
+
+  /** Only the database's owner can revoke a privilege on it, and a role that has one cannot be dropped. */
+  async #requireRemovable(session: Session, role: FoundRole, deployment: string): Promise<void> {
+    const other = (await this.deployments.find(session, deployment)).database?.otherOwner;
+    if (other?.isUsable !== false || !(await hasDatabasePrivilege(session, deployment, role.oid))) return;
+    const cause = explainOtherOwner({ driver: this.driver, deployment }, other);
+    throw new DriverError(
+      "failed-precondition",
+      `the login is disabled, but the administrator cannot drop it, because ${cause}`,
+    );
   }
 
   /** Runs in the transaction that creates the account. @returns a warning of what it has copied. */
@@ -167,7 +211,8 @@ export class Accounts {
     const copied = await carryRestrictions(inside, old, { name: record.account, record });
     await this.server.unblock(inside, joinFamily(inside, record), session);
     if (copied.length === 0) return [];
-    return [`login ${quote(record.account)} has these from the login that it replaces: ${copied.join(", ")}`];
+    const warning = `login ${quote(record.account)} has these from the login that it replaces: ${copied.join(", ")}`;
+    return [shorten(warning, MAX_WARNING)];
   }
 
   /** True if the account exists as requested, false if the name is free. Throws on a conflict. */
@@ -223,82 +268,6 @@ export class Accounts {
     }
     return record;
   }
-
-  /**
-   * Reassigns the role's objects and drops it. Each attempt looks again, because a superuser may still act as the
-   * role.
-   */
-  async #remove(
-    session: Session,
-    role: FoundRole,
-    login: AccountRecord,
-    requireFree: RoleRemoval["requireFree"],
-  ): Promise<void> {
-    const { deployment, account, parameters } = login;
-    const record = { kind: "heir", driver: this.driver, deployment, of: account } as const;
-    const removal = { oldOwner: role, record, requireFree };
-    const isAdmin = accountSettings(parameters).mode === "admin";
-    await retryWhileInUse(async () => {
-      const home = (await this.deployments.isUsable(session, deployment)) ? deployment : undefined;
-      await releaseElsewhere(this.server, session, removal, home);
-      await this.server.connected(home ?? this.server.maintenanceDatabase, (inside) =>
-        inside.transaction(async () => {
-          const keepsName =
-            isAdmin &&
-            home !== undefined &&
-            (await isNamedInDumps(inside, role.oid)) &&
-            (await loginsOf(inside, this.driver, deployment)).filter(isAdminLogin).length > 1;
-          await releaseHere(inside, session, removal, async () => {
-            if (home === undefined) await reassignToRest(inside, removal);
-            else if (isAdmin) await this.#reassignToAdmins(inside, role, deployment);
-            else await this.#reassignToHeir(inside, removal, login);
-          });
-          await inside.query(sql`DROP ROLE ${identifier(role.name)}`);
-          if (keepsName) await leavePlaceholder(inside, { ...record, of: role.name });
-        }),
-      );
-    });
-    await dropIdleHeirs(this.server, session, this.driver, deployment);
-  }
-
-  /** An `admin` account has the shared role's privileges, so its objects gain none. */
-  async #reassignToAdmins(inside: Session, role: FoundRole, deployment: string): Promise<void> {
-    await reassignOwned(inside, role, this.deployments.rolesOf(deployment).admin, []);
-  }
-
-  /**
-   * The heir gets read access, the stable role and the objects of the login's predecessors, and never more than the login.
-   * The login's successors can alter and drop its objects. So can `admin` accounts, unless that would restrict them.
-   */
-  async #reassignToHeir(
-    inside: Session,
-    { oldOwner, record }: RoleRemoval,
-    login: AccountRecord,
-  ): Promise<void> {
-    const { admin, reader } = this.deployments.rolesOf(record.deployment);
-    const ofHeir = { ...record, family: familyOf(login), lineageId: login.lineageId };
-    const heir = await ensureHeir(inside, "heir", ofHeir, oldOwner);
-    await reassignOwned(inside, oldOwner, heir, [oldOwner.name, admin]);
-    const { access = [] } = stableRoles(login);
-    const reads = accountSettings(login.parameters).mode !== "connect";
-    // An heir that only owns a large object needs no policies, which could keep it from `admin` accounts.
-    const acts = await ownsTablesOrFunctions(inside, heir);
-    const rights = (reads ? [reader, acts ? access : []] : [access]).flat();
-    if (rights.length > 0) await inside.query(sql`GRANT ${identifiers(rights)} TO ${identifier(heir)}`);
-    await restrictHeir(inside, oldOwner.name, heir, acts);
-    await replaceInFamily(inside, oldOwner.name, login, heir);
-    const [hidden] = await tablesHiddenBy(inside, heir, admin);
-    if (hidden === undefined) {
-      await inside.query(grantMembership(await administratorOf(inside), { of: heir, member: admin }));
-      return;
-    }
-    const marked = formatRecord({ ...ofHeir, restricted: true });
-    await inside.query(sql`COMMENT ON ROLE ${identifier(heir)} IS ${literal(marked)}`);
-    warnCaller(
-      `the objects of login ${quote(oldOwner.name)} now belong to the role ${quote(heir)}. admin logins cannot alter ` +
-        `them, because that role's policies would then hide rows of ${quote(hidden)} from those logins too`,
-    );
-  }
 }
 
 /**
@@ -332,18 +301,16 @@ async function writeLogin(
 /** After an interrupted update the caller may not know the account, so the records decide. */
 async function findPredecessor(
   session: Session,
-  { driver, deployment, owner }: AccountRecord,
+  { driver, deployment, account, owner }: AccountRecord,
   { lineage, replaces }: Succession,
 ): Promise<Login | undefined> {
-  const logins = await loginsOf(session, driver, deployment);
+  const logins = (await loginsOf(session, driver, deployment)).filter(
+    ({ record }) => record.account !== account,
+  );
   return (
     logins.find(({ record }) => record.account === replaces) ??
     logins.find(({ record }) => (record.lineage ?? record.account) === lineage && record.owner === owner)
   );
-}
-
-function isAdminLogin({ record }: Login): boolean {
-  return accountSettings(record.parameters).mode === "admin";
 }
 
 function limitOf({ connectionLimit }: AccountSettings): string {

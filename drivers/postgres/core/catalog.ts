@@ -7,6 +7,7 @@ import {
   parseDeploymentRecord,
   parseHeirRecord,
 } from "./record";
+import { deploymentRoles } from "./role-names";
 import { type Session, textIn } from "./session";
 
 /** A deployment's database and owner role, if they exist. */
@@ -16,12 +17,27 @@ export interface Found {
 }
 
 export interface FoundDatabase {
-  /** Owned by the deployment's owner role. */
+  /**
+   * Owned by the deployment's owner role, or its privileges name the deployment's reader role. The record is no proof,
+   * because it outlives a database that someone has recreated.
+   */
   readonly ours: boolean;
+  /** Set if it is ours, but its owner was changed by hand. The driver never drops such a database. */
+  readonly otherOwner: OtherOwner | undefined;
+  /** Every role may connect. */
+  readonly isPublic: boolean;
   /** Left invalid by an interrupted drop. */
   readonly broken: boolean;
   /** Allows connections. */
   readonly open: boolean;
+}
+
+export interface OtherOwner {
+  readonly name: string;
+  /** The administrator has its rights. */
+  readonly isUsable: boolean;
+  /** Its record, if it is an account. */
+  readonly login: AccountRecord | undefined;
 }
 
 export interface FoundRole {
@@ -38,21 +54,33 @@ export interface FoundRole {
 const BROKEN = -2;
 
 /** Names are compared as text, so that an oversized name is not truncated into a match. */
-export async function findDeployment(session: Session, database: string, ownerRole: string): Promise<Found> {
+export async function findDeployment(session: Session, driver: string, database: string): Promise<Found> {
+  const { owner, reader } = deploymentRoles(driver, database);
   const [role] = await session.query(
     "SELECT shobj_description(oid, 'pg_authid') AS record FROM pg_roles WHERE rolname::text = $1::text",
-    [ownerRole],
+    [owner],
   );
   const [found] = await session.query(
-    `SELECT datconnlimit AS limit, datallowconn AS open,
-      (SELECT rolname FROM pg_roles r WHERE r.oid = datdba)::text = $2::text AS ours
-      FROM pg_database WHERE datname::text = $1::text`,
-    [database, ownerRole],
+    `SELECT datconnlimit AS limit, datallowconn AS open, pg_get_userbyid(datdba)::text AS owner,
+      pg_has_role(datdba, 'USAGE') AS "isUsable", shobj_description(datdba, 'pg_authid') AS record,
+      EXISTS (SELECT FROM aclexplode(datacl) WHERE pg_get_userbyid(grantee)::text = $2::text) AS "namesReader",
+      has_database_privilege('public', oid, 'CONNECT') AS "isPublic" FROM pg_database WHERE datname::text = $1::text`,
+    [database, reader],
   );
+  const otherOwner =
+    found?.["namesReader"] === true && found["owner"] !== owner
+      ? {
+          name: textIn(found, "owner"),
+          isUsable: found["isUsable"] === true,
+          login: parseAccountRecord(textIn(found, "record")),
+        }
+      : undefined;
   return {
     role: role && { record: parseDeploymentRecord(textIn(role, "record")) },
     database: found && {
-      ours: found["ours"] === true,
+      ours: found["owner"] === owner || otherOwner !== undefined,
+      otherOwner,
+      isPublic: found["isPublic"] === true,
       broken: found["limit"] === BROKEN,
       open: found["open"] === true,
     },
@@ -175,6 +203,19 @@ export async function holdingsOf(session: Session, roleOid: string): Promise<Hol
     database: row["database"] === null ? undefined : textIn(row, "database"),
     owned: Number(row["owned"]),
   }));
+}
+
+/** True if the privileges of a database name the role. */
+export async function hasDatabasePrivilege(
+  session: Session,
+  database: string,
+  roleOid: string,
+): Promise<boolean> {
+  const rows = await session.query(
+    "SELECT FROM pg_database, aclexplode(datacl) WHERE datname::text = $1::text AND grantee = $2::oid",
+    [database, roleOid],
+  );
+  return rows.length > 0;
 }
 
 export async function databasesOf(session: Session, roleOid: string): Promise<string[]> {

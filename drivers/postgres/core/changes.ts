@@ -3,7 +3,6 @@ import { DriverError } from "../../common/driver-error";
 import { addAdminOptions, adminOptionRepair } from "./administrator";
 import { findDeployment, findRole } from "./catalog";
 import { administratorRepair } from "./memberships";
-import { deploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { kindOf, reasonOf } from "./server-error";
 import type { Session } from "./session";
@@ -35,7 +34,7 @@ export function changing<T>(
       });
     } else if (change.verb !== "create") {
       await guard.require("bucket", deployment, async () => {
-        const { role } = await findDeployment(session, deployment, deploymentRoles(driver, deployment).owner);
+        const { role } = await findDeployment(session, driver, deployment);
         return role?.record?.owner;
       });
     }

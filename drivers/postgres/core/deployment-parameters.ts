@@ -8,6 +8,7 @@ export function checkDeploymentParameters(field: string, parameters: Parameters)
 
 export interface DeploymentSettings {
   readonly dropsTables: boolean;
+  readonly ownsDatabase: boolean;
   readonly connectionLimit: number | undefined;
   readonly encoding: string;
   readonly locale: string | undefined;
@@ -20,6 +21,7 @@ export function deploymentSettings(parameters: Parameters): DeploymentSettings {
   const limit = value("connectionLimit");
   return {
     dropsTables: value("onDelete") === "drop",
+    ownsDatabase: value("ownsDatabase") === "true",
     connectionLimit: limit === undefined ? undefined : Number(limit),
     encoding: value("encoding") ?? "UTF8",
     locale: value("locale"),

@@ -32,6 +32,7 @@ import { dropIdleHeirs, type RoleRef } from "./heirs";
 import { terminateSessionsIn } from "./login";
 import { rejectMissingRecords } from "./missing-records";
 import { checkDatabaseName, requireNameInEncoding } from "./names";
+import { explainOtherOwner, grantOwnership } from "./ownership";
 import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
 import { databasePrivileges, schemaPrivileges } from "./privileges";
 import { reassignToRest, releaseElsewhere, releaseHere } from "./reassign";
@@ -114,6 +115,7 @@ export class Deployments {
         throw new DriverError("failed-precondition", `the database was ${notCreatedByDriver}`);
       }
       if (!this.#isManaged(id, role)) return;
+      this.#requireOwnOwner(id, database);
       await this.#requireNotRenamed(session, id);
       if (database !== undefined) {
         const settings = deploymentSettings(role?.record?.parameters ?? new Map());
@@ -216,16 +218,25 @@ export class Deployments {
   /** Finishes an interrupted drop. */
   async dropBroken(session: Session, id: string): Promise<void> {
     const { role, database } = await this.find(session, id);
-    if (database?.ours === true && this.#isManaged(id, role) && database.broken)
+    if (isDroppable(database) && this.#isManaged(id, role) && database?.broken === true)
       await this.#drop(session, id);
   }
 
   find(session: Session, id: string): Promise<Found> {
-    return findDeployment(session, id, this.rolesOf(id).owner);
+    return findDeployment(session, this.driver, id);
   }
 
   #isManaged(id: string, role: Found["role"]): boolean {
     return role?.record?.driver === this.driver && role.record.deployment === id;
+  }
+
+  /** Whoever changed the owner may have taken the database over, so it is neither dropped nor set up again. */
+  #requireOwnOwner(deployment: string, database: Found["database"]): void {
+    if (database?.otherOwner === undefined) return;
+    throw new DriverError(
+      "failed-precondition",
+      explainOtherOwner({ driver: this.driver, deployment }, database.otherOwner),
+    );
   }
 
   async #create(session: Session, record: DeploymentRecord): Promise<void> {
@@ -247,6 +258,7 @@ export class Deployments {
       const exists = database?.ours === true || !role.record.complete;
       (exists ? requireSame : requireSameOwner)({ ...role.record, parameters }, record);
     }
+    if (database?.broken === true || role?.record?.complete !== true) this.#requireOwnOwner(name, database);
     if (database?.broken === true && database.ours) {
       await this.#drop(session, name);
       database = undefined;
@@ -343,7 +355,8 @@ export class Deployments {
     await this.server.connected(deployment, (session) =>
       session.transaction(async () => {
         await session.query(schemaPrivileges(roles, await administratorOf(session)).join("; "));
-        await installExtensions(session, extensions, roles.admin);
+        await installExtensions(session, extensions, roles.admin, { isNew: true });
+        if (deploymentSettings(record.parameters).ownsDatabase) await grantOwnership(session, record);
         await writeDeploymentRecord(session, { ...record, complete: true });
       }),
     );
@@ -365,7 +378,7 @@ export class Deployments {
   async #rollBack(session: Session, name: string): Promise<void> {
     const { role, database } = await this.find(session, name);
     if (!this.#isManaged(name, role) || role?.record?.complete !== false) return;
-    if (database?.ours === true) await this.#drop(session, name);
+    if (isDroppable(database)) await this.#drop(session, name);
     await this.#dropRoles(session, name);
   }
 
@@ -457,6 +470,10 @@ export class Deployments {
       inside.transaction(() => releaseHere(inside, session, removal, () => reassignToRest(inside, removal))),
     );
   }
+}
+
+function isDroppable(database: Found["database"]): boolean {
+  return database?.ours === true && database.otherOwner === undefined;
 }
 
 function notFound(): DriverError {

@@ -54,26 +54,42 @@ export async function installedExtensions(session: Session): Promise<string[]> {
   return rows.map((row) => textIn(row, "name"));
 }
 
-/** Installs trusted extensions as the deployment's admin role, and others as the administrator. Needs a transaction. */
+/**
+ * Installs trusted extensions as the deployment's admin role, and others as the administrator. Needs a transaction.
+ *
+ * @param isNew - a failure rolls the database's creation back.
+ */
 export async function installExtensions(
   session: Session,
   extensions: readonly Extension[],
   admin: string,
+  { isNew = false } = {},
 ): Promise<void> {
-  for (const { name, hasSchema, isTrusted } of extensions) {
-    const create =
-      sql`CREATE EXTENSION IF NOT EXISTS ${identifier(name)}` + (hasSchema ? "" : " SCHEMA public");
-    const asAdmin = [sql`SET LOCAL ROLE ${identifier(admin)}`, create, "SET LOCAL ROLE NONE"];
+  for (const extension of extensions) {
+    const asAdmin = [
+      sql`SET LOCAL ROLE ${identifier(admin)}`,
+      createStatement(extension),
+      "SET LOCAL ROLE NONE",
+    ];
     try {
-      await session.query(isTrusted ? asAdmin.join("; ") : create);
+      await session.query(extension.isTrusted ? asAdmin.join("; ") : createStatement(extension));
     } catch (error) {
       if (kindOf(error) !== "permission-denied") throw error;
-      throw unavailable(
-        name,
-        `${reasonOf(error)}; have a superuser run CREATE EXTENSION in the existing database before you declare it`,
-      );
+      // The rollback also removes the extensions that these require.
+      const statements = extensions
+        .filter((other) => other === extension || !other.isTrusted)
+        .map((other) => `${createStatement(other)} CASCADE`);
+      const install = `have a superuser run \`${statements.join("; ")}\``;
+      const advice = isNew
+        ? `the database was not created. First create it without extensions, then ${install} in it, and then declare them again`
+        : `${install} in the database`;
+      throw unavailable(extension.name, `${reasonOf(error)}; ${advice}`);
     }
   }
+}
+
+function createStatement({ name, hasSchema }: Extension): string {
+  return sql`CREATE EXTENSION IF NOT EXISTS ${identifier(name)}` + (hasSchema ? "" : " SCHEMA public");
 }
 
 function unavailable(name: string, reason: string): DriverError {

@@ -4,8 +4,9 @@ import { quote } from "../../common/text";
 import { accountSettings } from "./account-parameters";
 import type { Login } from "./catalog";
 import { familyOf } from "./families";
+import { declaresOwnership } from "./ownership";
 import { parseAccountRecord, parseHeirRecord } from "./record";
-import { isDeploymentRole, rolesOfMode } from "./role-names";
+import { deploymentRoles, isDeploymentRole, rolesOfMode } from "./role-names";
 import { type Session, textIn } from "./session";
 import { identifier, sql } from "./sql";
 import { stableRoles } from "./stable-roles";
@@ -39,6 +40,8 @@ export async function findExtras(session: Session, login: Login): Promise<Extra[
   const { mode } = accountSettings(parameters);
   const { included, above } = rolesOfMode(driver, deployment, mode);
   const repaired = [login.name, stableRoles(login.record).session];
+  const { owner, admin } = deploymentRoles(driver, deployment);
+  const ownsDatabase = mode === "admin" && (await declaresOwnership(session, login.record));
   const visited = new Set<string>();
 
   /** @param first - the membership with which the chain has left the driver's roles. Revoking it ends the chain. */
@@ -51,10 +54,16 @@ export async function findExtras(session: Session, login: Login): Promise<Extra[
       // The comparison of the rights reports this one, and a repair revokes it.
       if (above.includes(role) && repaired.includes(member)) continue;
       const attributes = canSet && next.canSet ? next.attributes : [];
+      const isOwnership = mode === "admin" && role === owner && member === admin;
       // Only the roles of `admin` mode are members of other logins.
-      const isGranted = isOwn && (mode === "admin" || !next.isOtherLogin);
+      const isGranted = isOwnership || (isOwn && (mode === "admin" || !next.isOtherLogin));
       const exit = first ?? (isGranted ? undefined : next);
-      if (role.startsWith("pg_") || (isDeploymentRole(role) && !included.includes(role))) {
+      if (isOwnership && !ownsDatabase) {
+        found.push(membershipIn(role, ", as if ownsDatabase were set", next));
+      } else if (
+        role.startsWith("pg_") ||
+        (isDeploymentRole(role) && !included.includes(role) && !isOwnership)
+      ) {
         found.push(membershipIn(role, "", first ?? next));
       } else if (exit !== undefined && attributes.length > 0) {
         found.push(membershipIn(role, `, which has ${attributes.join(", ")}`, exit));

@@ -4,10 +4,8 @@ import { randomBytes } from "node:crypto";
 import { lineageIdFormat, type Succession } from "../../../provider/contracts/metadata";
 import { canonical, sha256 } from "../../../provider/util/values";
 import { accountSettings } from "./account-parameters";
-import { administratorOf } from "./administrator";
-import { grantMembership } from "./privileges";
+import { tryMembership } from "./attempts";
 import { parseAccountRecord, parseHeirRecord, type AccountRecord, type HeirRecord } from "./record";
-import { sqlStateOf } from "./server-error";
 import { textIn, type Session } from "./session";
 import { stableRoles } from "./stable-roles";
 
@@ -111,19 +109,5 @@ export async function replaceInFamily(
   for (const relative of await relativesOf(inside, name, login)) {
     if (relative.isEarlier) await tryMembership(inside, relative.name, heir);
     else if (relative.isLater) await tryMembership(inside, heir, relative.name);
-  }
-}
-
-/** The role was made a superuser or is not the administrator's to grant, or grants by hand would form a cycle. */
-const REFUSED = ["42501", "0LP01"];
-
-/** A refusal is no error, because nothing may prevent the end of a leaked password. Run in a transaction. */
-export async function tryMembership(inside: Session, of: string, member: string): Promise<void> {
-  const grant = grantMembership(await administratorOf(inside), { of, member });
-  try {
-    await inside.query(`SAVEPOINT membership; ${grant}; RELEASE membership`);
-  } catch (error) {
-    if (!REFUSED.includes(sqlStateOf(error) ?? "")) throw error;
-    await inside.query("ROLLBACK TO membership");
   }
 }

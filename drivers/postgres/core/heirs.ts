@@ -3,9 +3,11 @@ import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
 import { joinRoles } from "./administrator";
 import { accessRolesOf } from "./catalog";
+import { withoutHeirPrivileges } from "./privileges";
 import { type HeirRecord, formatRecord, parseHeirRecord } from "./record";
-import { heirName } from "./role-names";
+import { deploymentRoles, heirName } from "./role-names";
 import type { Server } from "./server";
+import { sqlStateOf } from "./server-error";
 import { type Session, textIn } from "./session";
 import { identifier, literal, sql } from "./sql";
 
@@ -59,21 +61,32 @@ export async function ensureRole(session: Session, name: string, record: HeirRec
   return name;
 }
 
+/** Selects the dependencies that the driver gives the heir `r` of a `readwrite` login. They do not keep it. */
+const OWN_PRIVILEGES = `r.rolname LIKE 'deployment-heir-%' AND (deptype = 'o' AND classid = 'pg_default_acl'::regclass
+  OR deptype = 'a' AND classid IN ('pg_database'::regclass, 'pg_namespace'::regclass))`;
+
+/** Something else depends on the role, or the administrator may not revoke a privilege. */
+const STILL_NEEDED = ["2BP01", "42501"];
+
 /**
  * Drops the heirs that no object refers to and that no account is a member of. The members of a family's heir do not
  * count, because they only need its objects. While one access is restricted, the stable roles of all are kept, so that
  * each access that returns can be told from the restricted one.
+ *
+ * @param isUsable - the deployment's database exists, so an heir's own privileges in it can be revoked.
  */
 export async function dropIdleHeirs(
   server: Server,
   session: Session,
   driver: string,
   deployment: string,
+  isUsable = false,
 ): Promise<void> {
+  const references = "SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid";
   const roles = await session.query(
-    `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record FROM pg_roles r
-      WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"heir"%'
-      AND NOT EXISTS (SELECT FROM pg_shdepend WHERE refclassid = 'pg_authid'::regclass AND refobjid = r.oid)
+    `SELECT rolname::text AS name, shobj_description(oid, 'pg_authid') AS record, EXISTS (${references}) AS "hasPrivileges"
+      FROM pg_roles r WHERE shobj_description(oid, 'pg_authid') LIKE '{"kind":"heir"%'
+      AND NOT EXISTS (${references} AND NOT (${OWN_PRIVILEGES}))
       AND (shobj_description(oid, 'pg_authid') LIKE '%"family":%' OR NOT EXISTS (SELECT FROM pg_auth_members
         WHERE roleid = r.oid AND shobj_description(member, 'pg_authid') LIKE '{"kind":"account"%'))`,
   );
@@ -82,7 +95,34 @@ export async function dropIdleHeirs(
   for (const role of roles.filter((row) => !kept.includes(textIn(row, "name")))) {
     const record = parseHeirRecord(textIn(role, "record"));
     if (record?.driver !== driver || record.deployment !== deployment) continue;
-    const drop = session.query(sql`DROP ROLE IF EXISTS ${identifier(textIn(role, "name"))}`);
-    await server.unblock(session, drop);
+    const name = textIn(role, "name");
+    if (role["hasPrivileges"] !== true)
+      await server.unblock(session, session.query(sql`DROP ROLE IF EXISTS ${identifier(name)}`));
+    else if (isUsable)
+      await server.connected(deployment, (inside) =>
+        server.unblock(inside, dropWithPrivileges(inside, name, record), session),
+      );
   }
+}
+
+/** Not `DROP OWNED`, which would also drop an object that the heir has got meanwhile. Such an heir is kept. */
+async function dropWithPrivileges(
+  inside: Session,
+  name: string,
+  { driver, deployment }: HeirRecord,
+): Promise<void> {
+  const heir = identifier(name);
+  const schemas = await inside.query(
+    "SELECT DISTINCT nspname::text AS name FROM pg_namespace, aclexplode(nspacl) WHERE pg_get_userbyid(grantee) = $1",
+    [name],
+  );
+  const statements = [
+    ...withoutHeirPrivileges(name, deployment, deploymentRoles(driver, deployment)),
+    ...schemas.map((row) => sql`REVOKE USAGE ON SCHEMA ${identifier(textIn(row, "name"))} FROM ${heir}`),
+    sql`DROP ROLE ${heir}`,
+  ];
+  // One message is one transaction.
+  await inside.query(statements.join("; ")).catch((error: unknown) => {
+    if (!STILL_NEEDED.includes(sqlStateOf(error) ?? "")) throw error;
+  });
 }

@@ -33,6 +33,13 @@ export async function enableLogin(session: Session, role: FoundRole, record: Acc
   await session.query(loginStatement(role.name, "LOGIN", record));
 }
 
+/** For a rotation that stops. The old password may have leaked, so this is a way to end it without one. */
+export function disableAdvice(login: string): string {
+  const disable = sql`ALTER ROLE ${identifier(login)} NOLOGIN;
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(login)}`;
+  return `The old login is unchanged. To disable it now, run \`${disable}\` as the administrator`;
+}
+
 /** Sent as one message, which makes it one transaction. */
 function loginStatement(role: string, login: "LOGIN" | "NOLOGIN", record: AccountRecord): string {
   const alter = sql`ALTER ROLE ${identifier(role)}`;

@@ -7,6 +7,7 @@ import { type Administrator, administratorOf, joinStatement } from "./administra
 import { findRole, type Login } from "./catalog";
 import { familyOf } from "./families";
 import { upgradeSteps } from "./missing-records";
+import { declaresOwnership } from "./ownership";
 import { grantMembership } from "./privileges";
 import { type AccountRecord, type HeirRecord, parseAccountRecord, parseHeirRecord } from "./record";
 import { allOf, deploymentRoles, groupOf, isDeploymentRole, rolesOfMode } from "./role-names";
@@ -90,7 +91,11 @@ export async function administratorRepair(
 
 /** A link must be direct. A detour through another access's role would end with that access. */
 async function lostLinks(session: Session, login: Login): Promise<(Link & { statement: string })[]> {
-  const links = chainOf(login, await recordedRoles(session, login.record));
+  const links = chainOf(
+    login,
+    await recordedRoles(session, login.record),
+    await declaresOwnership(session, login.record),
+  );
   const rows = await session.query(
     `SELECT g.rolname::text AS of, r.rolname::text AS member FROM pg_auth_members m
       JOIN pg_roles g ON g.oid = m.roleid JOIN pg_roles r ON r.oid = m.member
@@ -107,7 +112,7 @@ async function lostLinks(session: Session, login: Login): Promise<(Link & { stat
 }
 
 /** The memberships that a login's rights depend on, according to the records. */
-function chainOf({ name, record }: Login, others: readonly RecordedRole[]): Link[] {
+function chainOf({ name, record }: Login, others: readonly RecordedRole[], ownsDatabase: boolean): Link[] {
   const { driver, deployment } = record;
   const { mode } = accountSettings(record.parameters);
   const roles = deploymentRoles(driver, deployment);
@@ -120,10 +125,14 @@ function chainOf({ name, record }: Login, others: readonly RecordedRole[]): Link
     [groupOf(roles, mode), session ?? name],
     ...included.map((role, index) => [role, included[index + 1]]),
   ];
-  const managed = mode === "admin" ? others.filter(isManagedByAdmins) : [];
+  const owners = [
+    ...others.filter(isManagedByAdmins).map((role) => role.name),
+    ...(ownsDatabase ? [roles.owner] : []),
+  ];
+  const managed = mode === "admin" ? owners : [];
   return [
     ...pairs.flatMap(([of, member]) => (of === undefined || member === undefined ? [] : { of, member })),
-    ...managed.map(({ name: of }) => ({ of, member: roles.admin, onlyInherits: true })),
+    ...managed.map((of) => ({ of, member: roles.admin, onlyInherits: true })),
     ...others
       .filter((other) => precedes(other.record, record))
       .map(({ name: of }) => ({ of, member: name, onlyInherits: true })),

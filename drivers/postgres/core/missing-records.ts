@@ -2,7 +2,6 @@
 // logins work on such a copy, so the usual advice for a foreign database or role would do harm.
 import { DriverError } from "../../common/driver-error";
 import { findDeployment, findRole } from "./catalog";
-import { deploymentRoles } from "./role-names";
 import type { Session } from "./session";
 
 export const upgradeSteps = "docs/database-reference.md#upgrade-to-a-new-server";
@@ -25,11 +24,7 @@ export async function lacksRecords(
   deployment: string,
   account?: string,
 ): Promise<boolean> {
-  const { role, database } = await findDeployment(
-    session,
-    deployment,
-    deploymentRoles(driver, deployment).owner,
-  );
+  const { role, database } = await findDeployment(session, driver, deployment);
   if (database === undefined || role === undefined) return false;
   if (role.record === undefined) return true;
   return account !== undefined && (await findRole(session, driver, account))?.hasRecord === false;

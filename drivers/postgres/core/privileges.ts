@@ -4,16 +4,44 @@ import type { DeploymentRoles } from "./role-names";
 import { identifier, literal, sql } from "./sql";
 
 /** Default privileges for the objects that a role creates later. */
-export function defaultPrivileges(creator: string, { reader, writer }: DeploymentRoles): readonly string[] {
+export function defaultPrivileges(creator: string, roles: DeploymentRoles): readonly string[] {
   const default_ = sql`ALTER DEFAULT PRIVILEGES FOR ROLE ${identifier(creator)}`;
-  const [readers, writers] = [identifier(reader), identifier(writer)];
+  return sharedPrivileges(roles).map(
+    ([what, role]) => `${default_} GRANT ${what} ${sql`TO ${identifier(role)}`}`,
+  );
+}
+
+function sharedPrivileges({ reader, writer }: DeploymentRoles): readonly (readonly [string, string])[] {
   return [
-    sql`GRANT USAGE ON SCHEMAS TO ${readers}`,
-    sql`GRANT SELECT ON TABLES TO ${readers}`,
-    sql`GRANT SELECT ON SEQUENCES TO ${readers}`,
-    sql`GRANT INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES ON TABLES TO ${writers}`,
-    sql`GRANT USAGE, UPDATE ON SEQUENCES TO ${writers}`,
-  ].map((grant) => `${default_} ${grant}`);
+    ["USAGE ON SCHEMAS", reader],
+    ["SELECT ON TABLES", reader],
+    ["SELECT ON SEQUENCES", reader],
+    ["INSERT, UPDATE, DELETE, TRUNCATE, REFERENCES ON TABLES", writer],
+    ["USAGE, UPDATE ON SEQUENCES", writer],
+  ];
+}
+
+/** What the heir of a `readwrite` login needs as the owner of its objects. */
+export function heirPrivileges(heir: string, database: string, roles: DeploymentRoles): readonly string[] {
+  return [
+    ...defaultPrivileges(heir, roles),
+    sql`GRANT TEMPORARY ON DATABASE ${identifier(database)} TO ${identifier(heir)}`,
+  ];
+}
+
+/** Undoes {@link heirPrivileges}. */
+export function withoutHeirPrivileges(
+  heir: string,
+  database: string,
+  roles: DeploymentRoles,
+): readonly string[] {
+  const default_ = sql`ALTER DEFAULT PRIVILEGES FOR ROLE ${identifier(heir)}`;
+  return [
+    ...sharedPrivileges(roles).map(
+      ([what, role]) => `${default_} REVOKE ${what} ${sql`FROM ${identifier(role)}`}`,
+    ),
+    sql`REVOKE TEMPORARY ON DATABASE ${identifier(database)} FROM ${identifier(heir)}`,
+  ];
 }
 
 /** Restricts a new database to the deployment's roles. */

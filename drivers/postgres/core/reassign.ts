@@ -4,9 +4,11 @@ import { administratorOf } from "./administrator";
 import { databasesOf, findDeployment, holdingsOf } from "./catalog";
 import { ensureHeir, type RoleRef } from "./heirs";
 import type { HeirRecord } from "./record";
+import { retryWhileAborted } from "./retries";
+import { deploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { textIn, type Session } from "./session";
-import { identifier, identifiers, sql } from "./sql";
+import { identifier, identifiers, literal, sql } from "./sql";
 
 /** A role whose objects need a new owner before it is dropped. */
 export interface RoleRemoval {
@@ -17,9 +19,13 @@ export interface RoleRemoval {
   readonly requireFree: (session: Session) => Promise<void>;
 }
 
+/** `batch` moves the role's schemas and some of its tables, and `all` everything that is left. */
+export type Scope = "batch" | "all";
+
 /**
  * Reassigns the role's objects outside the `home` database. Databases go to the administrator, which is safe because
- * they run no code as their owner. Other objects go to a role without privileges or members.
+ * they run no code as their owner. `home` itself returns to its owner role. Other objects go to a role without
+ * privileges or members.
  */
 export async function releaseElsewhere(
   server: Server,
@@ -27,23 +33,25 @@ export async function releaseElsewhere(
   removal: RoleRemoval,
   home: string | undefined,
 ): Promise<void> {
-  const { oldOwner } = removal;
+  const { oldOwner, record } = removal;
   for (const database of await databasesOf(session, oldOwner.oid)) {
     await removal.requireFree(session);
-    const { name } = await administratorOf(session);
+    const name =
+      database === home ? deploymentRoles(record.driver, home).owner : (await administratorOf(session)).name;
     await session.query(sql`ALTER DATABASE ${identifier(database)} OWNER TO ${identifier(name)}`);
   }
   for (const { database } of await holdingsOf(session, oldOwner.oid)) {
     if (database === home || database === undefined) continue;
     await server
-      .connected(database, (inside) =>
-        inside.transaction(() =>
+      .connected(database, async (inside) => {
+        await reassignInBatches(inside, removal, () => reassignToRest(inside, removal, "batch"));
+        await inside.transaction(() =>
           releaseHere(inside, session, removal, () => reassignToRest(inside, removal)),
-        ),
-      )
+        );
+      })
       .catch(async (error: unknown) => {
         // No lock keeps another call from dropping that database, and the role's objects with it.
-        const found = (await findDeployment(session, database, "")).database;
+        const found = (await findDeployment(session, record.driver, database)).database;
         if (found === undefined) return;
         if (!found.broken) throw error;
         throw new DriverError(
@@ -51,6 +59,43 @@ export async function releaseElsewhere(
           `database ${quote(database)} is being dropped; retry after that has finished`,
         );
       });
+  }
+}
+
+/**
+ * A change of the owner locks a table with its indexes and sequences until the commit. With the server's default
+ * settings, all transactions share about 6,400 locks.
+ */
+const BATCH_SIZE = 50;
+
+/** Selects the relations of a role that do not follow a table. Views are last, and follow the relations that they use. */
+function movable({ oid }: RoleRef): string {
+  return sql`SELECT CASE relkind WHEN 'c' THEN 'TYPE' ELSE 'TABLE IF EXISTS' END AS kind, n.oid AS schema, nspname, relname
+    FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+    WHERE relowner = ${Number(oid)} AND relkind IN ('r', 'p', 'f', 'c', 'S', 'v', 'm') AND relpersistence <> 't'
+    AND NOT (relkind = 'S' AND EXISTS (SELECT FROM pg_depend WHERE classid = c.tableoid AND objid = c.oid AND deptype IN ('a', 'i')))
+    ORDER BY relkind IN ('v', 'm'), c.oid`;
+}
+
+/** Moves tables in short transactions, until one more batch would be the last, or one has moved nothing. Run before {@link releaseHere}. */
+export async function reassignInBatches(
+  inside: Session,
+  { oldOwner, requireFree }: RoleRemoval,
+  reassignBatch: () => Promise<void>,
+): Promise<void> {
+  let before = Infinity;
+  for (;;) {
+    const [row] = await inside.query(`SELECT count(*)::int AS count FROM (${movable(oldOwner)}) r`);
+    const left = Number(row?.["count"]);
+    if (left <= BATCH_SIZE || left >= before) return;
+    before = left;
+    await retryWhileAborted(() =>
+      inside.transaction(async () => {
+        await useShortLockTimeout(inside);
+        await requireFree(inside);
+        await reassignBatch();
+      }),
+    );
   }
 }
 
@@ -75,8 +120,13 @@ export async function releaseHere(
   await requireNothingLost(inside, witness, oldOwner.oid);
 }
 
-export async function reassignToRest(inside: Session, { oldOwner, record }: RoleRemoval): Promise<void> {
-  await reassignOwned(inside, oldOwner, await ensureHeir(inside, "rest", record, oldOwner), [oldOwner.name]);
+export async function reassignToRest(
+  inside: Session,
+  { oldOwner, record }: RoleRemoval,
+  scope: Scope = "all",
+): Promise<void> {
+  const rest = await ensureHeir(inside, "rest", record, oldOwner);
+  await reassignOwned(inside, oldOwner, rest, [oldOwner.name], scope);
 }
 
 /** Short, because readers of a table queue behind a pending change of its owner. */
@@ -96,6 +146,7 @@ export async function reassignOwned(
   oldOwner: RoleRef,
   heir: string,
   lenders: readonly string[],
+  scope: Scope,
 ): Promise<void> {
   const to = identifier(heir);
   if (lenders.length > 0) await inside.query(sql`GRANT ${identifiers(lenders)} TO ${to}`);
@@ -107,8 +158,25 @@ export async function reassignOwned(
   for (const schema of schemas) {
     await inside.query(sql`ALTER SCHEMA ${identifier(textIn(schema, "name"))} OWNER TO ${to}`);
   }
-  await inside.query(sql`REASSIGN OWNED BY ${identifier(oldOwner.name)} TO ${to}`);
+  await inside.query(
+    scope === "all"
+      ? sql`REASSIGN OWNED BY ${identifier(oldOwner.name)} TO ${to}`
+      : batchStatement(oldOwner, heir),
+  );
   if (lenders.length > 0) await inside.query(sql`REVOKE ${identifiers(lenders)} FROM ${to}`);
+}
+
+/**
+ * The names stay in the server, because one that is not valid UTF-8 could not be read. Unlike `REASSIGN OWNED`,
+ * `ALTER TABLE` needs privileges on the schema, so tables in other schemas are left for the last transaction.
+ */
+function batchStatement(oldOwner: RoleRef, heir: string): string {
+  const alter = sql`EXECUTE format('ALTER %s %I.%I OWNER TO %I', r.kind, r.nspname, r.relname, ${literal(heir)})`;
+  const isAllowed = sql`has_schema_privilege(schema, 'USAGE') AND (has_schema_privilege(${literal(heir)}, schema, 'CREATE')
+    OR current_setting('is_superuser')::boolean)`;
+  const batch = `SELECT * FROM (${movable(oldOwner)}) m WHERE ${isAllowed} LIMIT ${BATCH_SIZE}`;
+  const loop = `FOR r IN ${batch} LOOP ${alter}; END LOOP`;
+  return sql`DO ${literal(`DECLARE r record; BEGIN ${loop}; END`)}`;
 }
 
 /** Drops the role's privileges, and also any objects that it still owns: see {@link requireNothingLost}. */

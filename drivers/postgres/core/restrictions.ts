@@ -2,8 +2,10 @@
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
 import { accountSettings } from "./account-parameters";
+import { tryMembership } from "./attempts";
 import type { Login } from "./catalog";
-import { relativesOf, tryMembership } from "./families";
+import { relativesOf } from "./families";
+import { disableAdvice } from "./login";
 import { useShortLockTimeout } from "./reassign";
 import type { AccountRecord } from "./record";
 import { allOf, deploymentRoles, groupOf } from "./role-names";
@@ -87,14 +89,10 @@ export async function restrictHeir(
     if (isAllowed) await inside.query(statement);
 }
 
-/** The password may have leaked, so the message includes a way to end it without a rotation. */
 function stopped(kind: "failed-precondition" | "aborted", { name }: Login, problem: string): DriverError {
-  const disable = sql`ALTER ROLE ${identifier(name)} NOLOGIN;
-    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(name)}`;
   return new DriverError(
     kind,
-    `the new login could get more access than the old one, because ${problem}. The old login is unchanged. ` +
-      `To disable it now, run \`${disable}\` as the administrator`,
+    `the new login could get more access than the old one, because ${problem}. ${disableAdvice(name)}`,
   );
 }
 

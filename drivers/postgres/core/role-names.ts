@@ -3,7 +3,7 @@ import type { AccessMode } from "./account-parameters";
 
 /** The NOLOGIN roles of a deployment. */
 export interface DeploymentRoles {
-  /** Owns the database. No account is a member of it, so none can drop or change the database as a whole. */
+  /** Owns the database. Only with `ownsDatabase` is `admin` a member of it, and can drop or change the database. */
   readonly owner: string;
   /** Owns the schema `public` and the objects of `admin` accounts. A member of `writer`. */
   readonly admin: string;

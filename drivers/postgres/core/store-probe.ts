@@ -4,7 +4,6 @@ import type { ServerConfig } from "../config";
 import { findDeployment, findRole } from "./catalog";
 import { explainLostMemberships } from "./memberships";
 import { lacksRecords, missingRecordsProblem } from "./missing-records";
-import { deploymentRoles } from "./role-names";
 import type { Server } from "./server";
 import { type Session, textIn } from "./session";
 
@@ -18,7 +17,7 @@ export function storeProbe(
   driver: string,
 ): StoreProbe {
   const deploymentOf = (name: string) =>
-    server.locked([], (session) => findDeployment(session, name, deploymentRoles(driver, name).owner));
+    server.locked([], (session) => findDeployment(session, driver, name));
   const roleOf = (account: string) => server.locked([], (session) => findRole(session, driver, account));
   return {
     address: `${host}:${port}${forwarding?.cluster === undefined ? "" : ` in cluster ${forwarding.cluster}`}`,

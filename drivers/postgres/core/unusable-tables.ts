@@ -4,37 +4,24 @@ import { accountSettings } from "./account-parameters";
 import { holdingsOf } from "./catalog";
 import { accessIdOf, familyOf, peersOf, type Peer } from "./families";
 import type { AccountRecord } from "./record";
-import { kindOf, reasonOf } from "./server-error";
 import { textIn, type Session } from "./session";
 import { identifier, sql } from "./sql";
 import { stableRoles } from "./stable-roles";
 
 const MAX_NAMED = 3;
 
-/**
- * Run in the login's database, after the grant's commit. The old login chooses its tables' names, so a failure to read
- * them is only another warning.
- *
- * @param old - the account that it replaces, if that is known.
- */
+/** @param old - the account that it replaces, if that is known. */
 export async function describeUnusableTables(
   inside: Session,
   login: AccountRecord,
   old: AccountRecord | undefined,
 ): Promise<string[]> {
-  try {
-    const creators = await creatorsOf(inside, login, old);
-    if (creators.length === 0) return [];
-    return [
-      ...(await describeHere(inside, login, creators)),
-      ...(await describeElsewhere(inside, login, creators)),
-    ];
-  } catch (error) {
-    if (kindOf(error) === "unavailable") throw error;
-    return [
-      `it is unknown whether login ${quote(login.account)} can use the tables of earlier logins: ${reasonOf(error)}`,
-    ];
-  }
+  const creators = await creatorsOf(inside, login, old);
+  if (creators.length === 0) return [];
+  return [
+    ...(await describeHere(inside, login, creators)),
+    ...(await describeElsewhere(inside, login, creators)),
+  ];
 }
 
 /** The roles that may own what the access has created, in any mode. */

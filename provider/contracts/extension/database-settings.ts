@@ -21,12 +21,30 @@ export interface DatabaseSettings {
    * @default true if `parameters.onDelete` is `drop`, otherwise false
    */
   dropOnDelete?: pulumi.Input<boolean>;
+  /**
+   * Gives every `admin` login the rights of the database's owner, such as `ALTER DATABASE … SET`. Such a login can also
+   * drop the database despite `protectData`, open it to other roles, and lock everyone out. Only the stack that created
+   * the database can change this.
+   *
+   * @default true if `parameters.ownsDatabase` is `true`, otherwise false
+   */
+  ownsDatabase?: pulumi.Input<boolean>;
 }
 
-export const databaseSettingNames = ["extensions", "connectionLimit", "dropOnDelete"] as const;
+export const databaseSettingNames = [
+  "extensions",
+  "connectionLimit",
+  "dropOnDelete",
+  "ownsDatabase",
+] as const;
 
 /** The parameters that carry the settings. Any other one is fixed when the database is created. */
-export const mutableParameters: readonly string[] = ["extensions", "connectionLimit", "onDelete"];
+export const mutableParameters: readonly string[] = [
+  "extensions",
+  "connectionLimit",
+  "onDelete",
+  "ownsDatabase",
+];
 
 export const maxConnectionLimit = 10_000;
 
@@ -42,12 +60,13 @@ type Declared = pulumi.Unwrap<DatabaseSettings> & { readonly parameters?: Readon
 
 /** The parameters that the driver receives: those of the program, overridden by its settings. */
 export function effectiveParameters(declared: Declared): Record<string, string> {
-  const { extensions, connectionLimit, dropOnDelete } = declared;
+  const { extensions, connectionLimit, dropOnDelete, ownsDatabase } = declared;
   const parameters = { ...declared.parameters };
   if (extensions?.length === 0) delete parameters["extensions"];
   else if (extensions !== undefined) parameters["extensions"] = extensions.join();
   if (connectionLimit !== undefined) parameters["connectionLimit"] = String(connectionLimit);
   if (dropOnDelete !== undefined) parameters["onDelete"] = dropOnDelete ? "drop" : "refuse-tables";
+  if (ownsDatabase !== undefined) parameters["ownsDatabase"] = String(ownsDatabase);
   return parameters;
 }
 

@@ -1,5 +1,6 @@
 import { isAddressKey } from "../../contracts/credentials/masking";
 import { WordMask } from "../../util/secrets/secret-mask";
+import { postgresVariables } from "../postgres-settings";
 import type { ConnectionSettings } from "../settings";
 import type { Credentials } from "../process/credential-source";
 import { postgresSecrets } from "../process/postgres-environment";
@@ -19,7 +20,9 @@ export function outputMask(
   settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3" | "postgres">,
   administrator?: Credentials,
 ): (text: string) => string {
-  const isShown = ([key, value]: [string, string]) => isAddressKey(key) && log.plainAddresses.has(value);
+  // An error has the SQL that installs an allowed extension.
+  const isShown = ([key, value]: [string, string]) =>
+    key === postgresVariables.allowedExtensions || (isAddressKey(key) && log.plainAddresses.has(value));
   const environment = Object.fromEntries(
     Object.entries(settings.environment ?? {}).filter((entry) => !isShown(entry)),
   );

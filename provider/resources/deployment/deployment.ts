@@ -42,7 +42,7 @@ export interface DeploymentArgs extends DatabaseSettings {
   deploymentName?: pulumi.Input<string>;
   /**
    * Driver-specific parameters, at most 4096 bytes in total unless the Driver has `largeFields`. Changing them
-   * replaces the deployment, except for `extensions`, `connectionLimit` and `onDelete` of the bundled driver.
+   * replaces the deployment, except for `extensions`, `connectionLimit`, `onDelete` and `ownsDatabase` of the bundled driver.
    *
    * @default the driver's defaults
    */

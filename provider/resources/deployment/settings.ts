@@ -91,21 +91,28 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
   const keys = changed.filter((key) => appliesTo(outs, key));
   if (keys.length === 0) return result;
   const { bucketId: deploymentId } = outs;
+  let remedy = "Remove ownsDatabase here, and declare it in the stack that owns the database.";
   try {
-    const parameters = Object.fromEntries(Object.entries(wanted).filter(([key]) => keys.includes(key)));
-    const send = (stackOwners?: string[]) =>
+    const send = (sent: string[], stackOwners?: string[]) =>
       client(ctx, inputs, deploymentId, { stackOwners }).updateDeploymentSettings({
         deploymentId,
-        keys,
-        parameters,
+        keys: sent,
+        parameters: Object.fromEntries(Object.entries(wanted).filter(([key]) => sent.includes(key))),
       });
+    // `protectData: false` lifts the protection of another stack's limit, but not that of this setting.
+    const rest = keys.filter((key) => isOwned(outs) || key !== "ownsDatabase");
+    if (rest.length < keys.length)
+      await withStackOwners(ctx, inputs, deploymentId, (owners) => send(["ownsDatabase"], owners));
+    remedy = "Declare the limit in the stack that owns the database, or set protectData to false.";
     const isAdoptedLimit = !isOwned(outs) && keys.includes("connectionLimit");
     const reportLimit = isAdoptedLimit ? await limitReport(ctx, olds, inputs, deploymentId) : undefined;
-    await (isAdoptedLimit && inputs.protectData ? withStackOwners(ctx, inputs, deploymentId, send) : send());
+    if (isAdoptedLimit && inputs.protectData)
+      await withStackOwners(ctx, inputs, deploymentId, (owners) => send(rest, owners));
+    else if (rest.length > 0) await send(rest);
     reportLimit?.();
   } catch (error) {
     const isMissing = hasCode(error, status.NOT_FOUND) && error.errorCode !== "OtherOwner";
-    const explained = isMissing && olds !== undefined ? missingBucket(olds) : explain(inputs, error);
+    const explained = isMissing && olds !== undefined ? missingBucket(olds) : explain(inputs, error, remedy);
     if (hasCode(error, status.UNIMPLEMENTED, status.ALREADY_EXISTS) || (isMissing && olds === undefined))
       throw explained;
     // The state takes the new values, so `dropOnDelete: false` holds even if the driver never received it.
@@ -146,33 +153,44 @@ async function limitReport(
 /** The server's values are never copied into the state, where `onDelete` would let a destroy drop the tables. */
 async function driftedKeys(ctx: RunContext, olds: BucketOutputs): Promise<string[]> {
   const { name, bucketId: deploymentId, driver } = olds;
-  const drops = isBundledPostgresDriver(driver) && dropsOnDelete(olds);
-  const keys = declaredKeys(drops ? { ...olds, dropOnDelete: true } : olds).filter((key) =>
-    appliesTo(olds, key),
-  );
+  const isBundled = isBundledPostgresDriver(driver);
+  const declared = declaredKeys(isBundled && dropsOnDelete(olds) ? { ...olds, dropOnDelete: true } : olds);
+  const keys = declared.filter((key) => appliesTo(olds, key));
+  // The state may be older than the update that turned it on.
+  const checksOwnership = isBundled && isOwned(olds) && !keys.includes("ownsDatabase");
   const presence = storeScope.getStore()?.presence;
-  if (deploymentId === null || keys.length === 0 || presence === "unknown" || presence === "missing")
-    return [];
+  if (deploymentId === null || presence === "unknown" || presence === "missing") return [];
+  if (keys.length === 0 && !checksOwnership) return [];
   const warn = (text: string) => {
     ctx.log.warn("deployment", name, text);
   };
   try {
     const limited = client(ctx, olds, deploymentId, { limitSeconds: refreshLimitSeconds });
-    const { parameters: stored } = await limited.getDeploymentSettings({ deploymentId, keys });
-    const wanted = effectiveParameters(olds);
-    const drifted = keys.filter((key) =>
-      key === "extensions"
-        ? listed(wanted).some((extension) => !listed(stored).includes(extension))
-        : stored[key] !== wanted[key],
-    );
+    const read = async (asked: string[]) => {
+      const { parameters } = await limited.getDeploymentSettings({ deploymentId, keys: asked });
+      return asked.filter((key) => differs(key, parameters, effectiveParameters(olds)));
+    };
+    const drifted = await read(checksOwnership ? [...keys, "ownsDatabase"] : keys).catch((error: unknown) => {
+      // A driver that runs elsewhere may be too old for that key.
+      if (checksOwnership && hasCode(error, status.INVALID_ARGUMENT)) return read(keys);
+      throw error;
+    });
     if (drifted.length > 0)
       warn(`${drifted.join(", ")} changed on the server. Run pulumi up to apply the program's settings.`);
     return drifted;
   } catch (error) {
-    if (!hasCode(error, status.UNIMPLEMENTED))
+    if (keys.length > 0 && !hasCode(error, status.UNIMPLEMENTED))
       warn(`could not be checked for drift, so its state is unchanged. ${errorText(error)}`);
     return [];
   }
+}
+
+type Parameters = Readonly<Record<string, string>>;
+
+function differs(key: string, stored: Parameters, wanted: Parameters): boolean {
+  if (key === "extensions") return listed(wanted).some((extension) => !listed(stored).includes(extension));
+  if (key === "ownsDatabase") return (stored[key] === "true") !== (wanted[key] === "true");
+  return stored[key] !== wanted[key];
 }
 
 function client(
@@ -194,7 +212,7 @@ function appliesTo(database: BucketOutputs, key: string): boolean {
   return key !== "onDelete" || isOwned(database);
 }
 
-function listed(parameters: Readonly<Record<string, string>>): string[] {
+function listed(parameters: Parameters): string[] {
   return parameters["extensions"]?.split(",") ?? [];
 }
 
@@ -202,7 +220,8 @@ function withPending<Outputs extends object>(outputs: Outputs, keys: string[]): 
   return keys.length === 0 ? outputs : { ...outputs, __pendingParameters: keys };
 }
 
-function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown): unknown {
+/** @param remedy - for a setting that belongs to another stack. */
+function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown, remedy = ""): unknown {
   if (hasCode(error, status.UNIMPLEMENTED)) {
     return new CosiError(
       "UnsupportedFeature",
@@ -213,8 +232,7 @@ function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(
       "DataProtected",
-      `${causeIn(error.details.reason)}. No setting was applied. Declare the limit in the stack that owns ` +
-        "the database, or set protectData to false.",
+      `${causeIn(error.details.reason)}. No setting was applied. ${remedy}`,
       { diagnostics: error.call },
     );
   }

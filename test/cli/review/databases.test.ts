@@ -6,6 +6,8 @@ const dropping = { parameters: { onDelete: "drop" } };
 
 describe("the review of a database", () => {
   const lowered = ["protection-lowered"];
+  const wider = ["access-widening"];
+  const owning = { ownsDatabase: true };
   const updates: readonly (readonly [title: string, previous: object, next: object, categories: string[]])[] =
     [
       ["an extension and a limit", {}, { extensions: ["vector"], connectionLimit: 5 }, []],
@@ -16,6 +18,12 @@ describe("the review of a database", () => {
       ["the retry of a failed update", { ...dropping, __pendingParameters: ["onDelete"] }, dropping, lowered],
       ["a change from the parameter to the input", dropping, { dropOnDelete: true }, []],
       ["an overridden parameter", {}, { ...dropping, dropOnDelete: false }, []],
+      ["ownsDatabase", {}, owning, wider],
+      ["an unknown ownsDatabase", {}, { ownsDatabase: unknownText }, wider],
+      ["the parameter ownsDatabase", {}, { parameters: { ownsDatabase: "true" } }, wider],
+      ["the retry of ownsDatabase", { ...owning, __pendingParameters: ["ownsDatabase"] }, owning, wider],
+      ["another edit beside ownsDatabase", owning, { ...owning, connectionLimit: 5 }, []],
+      ["the end of ownsDatabase", owning, { ownsDatabase: false }, []],
     ];
   for (const [title, previous, next, expected] of updates) {
     it(`reports ${expected[0] ?? "nothing"} for ${title}`, () => {
@@ -37,6 +45,15 @@ describe("the review of a database", () => {
 
   const type = languages.TypeScript("Deployment");
   const urn = `urn:pulumi:prod::shop::cosi:index:AppDatabase$${type}::orders`;
+
+  it("counts ownsDatabase as wider access for an adopted database, but not for a new one", () => {
+    const create = (inputs: object) =>
+      findingsOf(step("create", type, "orders", undefined, { ...stored, ...owning, ...inputs })).map(
+        ({ category, object }) => `${category} ${object}`,
+      );
+    assert.deepEqual(create({}), []);
+    assert.deepEqual(create({ existingDeploymentId: "orders-1" }), ["access-widening orders-1"]);
+  });
 
   it("counts the move to another database as a disruption, but not the adoption of the same one", () => {
     const replace = (next: object) =>

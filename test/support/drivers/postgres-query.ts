@@ -1,3 +1,4 @@
+import assert from "node:assert/strict";
 import { Client } from "pg";
 import type { PostgresAccess } from "../../../tools/local/postgres-access";
 
@@ -36,6 +37,17 @@ export async function query(
   } finally {
     await client.end();
   }
+}
+
+/** The SQL that a message tells its reader to run. */
+export function statementsIn(message = ""): string {
+  return /run `([A-Z][^`]+)`/.exec(message)?.[1] ?? assert.fail(`No SQL in: ${message}`);
+}
+
+/** Creates the tables `<prefix>1` and so on, each with an index, a sequence and a TOAST table, in its own transaction. */
+export function createTables(prefix: string, count: number): string {
+  return `DO $$ BEGIN FOR n IN 1..${count} LOOP
+    EXECUTE format('CREATE TABLE ${prefix}%s (id serial PRIMARY KEY, note text)', n); COMMIT; END LOOP; END $$`;
 }
 
 /** Lists the databases and roles created on a dedicated server since the start. */

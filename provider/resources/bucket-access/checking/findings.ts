@@ -143,7 +143,8 @@ function reportUnrepaired(
     warnOfAccess(ctx, access, "KeyUnverified", `Could not look for added keys and rights: ${failure.reason}`);
 }
 
-export function describeExtra({ description, remedy }: Extra): string {
+export function describeExtra({ kind, description, remedy }: Extra): string {
+  if (kind === "borrowed" || kind === "owner") return `The account has ${description}. ${remedy}.`;
   return `The account has ${description}, which the program did not grant. To remove it, ${remedy}.`;
 }
 

@@ -5,19 +5,25 @@ import {
 
 type Step = RotationSequence["steps"][number];
 
-const step = (edit: Step["edit"], overlaps: boolean, run: Step["run"] = "plain"): Step => ({
+const step = (
+  edit: Step["edit"],
+  overlaps: boolean,
+  run: Step["run"] = "plain",
+  owner: Step["owner"] = "usual",
+): Step => ({
   edit,
   overlaps,
   rotatesOther: run === "refresh",
+  owner,
   run,
 });
 
 // Each rotates with and without an overlap, changes its mode, and returns. rotations.full.test.ts generates more.
 const steps = (other: Step["edit"]) => [
   step("rotate", true, "kill"),
-  step("rotate", false, "refresh"),
+  step("rotate", false, "refresh", "changed"),
   step("rotate", true, "lost-reply"),
-  step(other, true),
+  step(other, true, "plain", "declared"),
   step("return", false),
 ];
 

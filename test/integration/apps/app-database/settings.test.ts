@@ -184,7 +184,7 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     it("is accepted once a superuser has installed it, if the administrator cannot", async () => {
       stack.environment["POSTGRES_DRIVER_ALLOWED_EXTENSIONS"] = "bloom";
       const name = await deploy();
-      assertCode(await failingUp({ extensions }), "SettingRejected", "superuser run CREATE EXTENSION");
+      assertCode(await failingUp({ extensions }), "SettingRejected", "superuser run `CREATE EXTENSION");
       await query(stack.postgres, "CREATE EXTENSION bloom", name);
       await up({ extensions });
     });

@@ -234,7 +234,11 @@ for (const withDumps of [false, true]) {
            GRANT DELETE ON t TO "${old.user}"; GRANT "${old.user}" TO "${stranger.user}"`,
         );
         const [next, warnings] = await withWarnings(() => rotate(old));
-        assert.deepEqual([await migrate(next), warnings], [undefined, ""]);
+        assert.equal(await migrate(next), undefined);
+        assert.match(
+          warnings,
+          /^login .* has rights only through the earlier login .*GRANT DELETE ON TABLE public\.t TO [^\n]*$/,
+        );
         for (const statement of ["TABLE t", "DELETE FROM t", `CREATE DATABASE "${admin.name()}"`])
           assert.equal(await admin.errorCodeOf(next, statement), "42501");
         assert.equal(await admin.errorCodeOf(stranger, "TABLE own"), "42501");

@@ -5,10 +5,10 @@ import { postgresDriverName } from "../../../../provider/contracts/driver-name";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { decodeState } from "../../../../provider/pulumi/state-properties";
 import { coreAt } from "../../../integration/drivers/postgres/fixture";
-import { queryAs, type DatabaseEnvironment } from "../../drivers/postgres-query";
+import { createTables, queryAs, statementsIn, type DatabaseEnvironment } from "../../drivers/postgres-query";
 import type { Declaration } from "../executors/executor";
 import { appDatabase, DatabaseStack } from "./database-stack";
-import { checkRights, connected, createObjects, hasSessionRole, rightsOf } from "./login-rights";
+import { checkRights, connected, createObjects, hasSessionRole, lendersOf, rightsOf } from "./login-rights";
 import type { Login, Mode, Objects } from "./login-rights";
 
 const accessModes = { connect: "connect", readonly: "ro", readwrite: "rw", admin: "admin" } as const;
@@ -18,6 +18,8 @@ const step = fc.record({
   edit: fc.constantFrom("rotate", "rotate", "rotate", "return", "connect", "readonly", "readwrite", "admin"),
   overlaps: fc.boolean(),
   rotatesOther: fc.boolean(),
+  /** `declared` sets `ownsDatabase`. `changed` gives the database to the admin role by hand, for this step. */
+  owner: fc.constantFrom("usual", "usual", "declared", "changed"),
   /** The first three interrupt the grant, and the command is then repeated. */
   run: fc.constantFrom("outage", "lost-reply", "kill", "refresh", "plain"),
 });
@@ -45,7 +47,8 @@ export function describeRotations(version: 15 | 18, sequences: readonly Rotation
     for (const [index, sequence] of sequences.entries()) {
       const { first, hasStableRole, policyNames, steps } = sequence;
       const edits = steps.map(
-        ({ edit, overlaps, run }) => `${edit}${overlaps ? " with overlap" : ""} (${run})`,
+        ({ edit, overlaps, owner, run }) =>
+          `${edit}${overlaps ? " with overlap" : ""} (${run}, ${owner} owner)`,
       );
       const start = `${first}${hasStableRole ? " with a stable role" : ""}, policy for the ${policyNames}`;
       it(`${index}: ${start}: ${edits.join("; ")}`, () => new Rotations(stack, sequence).run(version));
@@ -58,6 +61,7 @@ class Rotations {
   readonly #objects: Objects[] = [];
   readonly #declared: Record<"app" | "other", { mode: Mode; period: number; trigger: number }>;
   #overlaps = false;
+  #owner: RotationSequence["steps"][number]["owner"] = "usual";
 
   constructor(
     private readonly stack: DatabaseStack,
@@ -73,14 +77,16 @@ class Rotations {
     await stack.succeed(this.#program(), quick);
     await this.#addLogins();
     await this.#migrate(version);
-    await this.#verify();
+    await this.#verify([...this.#logins]);
     const { app, other } = this.#declared;
-    for (const { edit, overlaps, rotatesOther, run } of sequence.steps) {
+    for (const { edit, overlaps, rotatesOther, owner, run } of sequence.steps) {
       const mode = edit === "rotate" ? app.mode : edit === "return" ? sequence.first : edit;
       if (mode === app.mode) app.trigger++;
       else Object.assign(app, { mode, period: app.period + 1 });
       if (rotatesOther) other.trigger++;
       this.#overlaps = overlaps;
+      this.#owner = owner;
+      if (owner === "changed") await this.#changeOwner();
       if (run === "kill" || run === "outage" || run === "lost-reply") {
         const fault = run === "kill" ? { killAfter: 1 } : { outage: { at: 1, losesReply: run !== "outage" } };
         const { status, output } = await stack.run(this.#program(), { ...quick, ...fault });
@@ -89,8 +95,14 @@ class Rotations {
       const output = await stack.succeed(this.#program(), { ...quick, refresh: run === "refresh" });
       // A change to `admin` copies, and reports, the membership in a stable role that a policy names.
       assert.doesNotMatch(output, /membership in "(deployment-(?!access-)|app-|other-)/);
-      for (const login of await this.#addLogins()) this.#checkWarning(login, output);
-      await this.#verify();
+      const wereValid = this.#logins.map((login) => ({ ...login }));
+      const added = await this.#addLogins();
+      for (const login of added) {
+        this.#checkWarning(login, output);
+        const isNamed = output.includes(`login "${login.env["PGUSER"]}" has rights only through`);
+        assert.equal(isNamed, lendersOf(login, wereValid).length > 0, output);
+      }
+      await this.#verify(added);
     }
     await stack.succeed([], { ...quick, command: "destroy" });
     const database = this.#current("app").env["PGDATABASE"] ?? "";
@@ -110,7 +122,11 @@ class Rotations {
       return { type, name, args: { ...args, rotation } };
     });
     return [
-      appDatabase({ deletionPolicy: "Delete", dropOnDelete: true }),
+      appDatabase({
+        deletionPolicy: "Delete",
+        dropOnDelete: true,
+        ...(this.#owner === "declared" && { ownsDatabase: true }),
+      }),
       ...(hasStableRole
         ? []
         : [{ type: "Deployment", name: "adopted", args: { driver, existingDeploymentId } }]),
@@ -163,6 +179,15 @@ class Rotations {
        ALTER TABLE app.guarded ENABLE ROW LEVEL SECURITY; CREATE POLICY everyone ON app.guarded USING (true);
        CREATE POLICY one ON app.guarded AS RESTRICTIVE TO "${named}" USING (n = 1)`,
     );
+    // More than one transaction of a revoke moves.
+    await queryAs(this.#current("app").env, createTables("app.many", 60));
+  }
+
+  async #changeOwner(): Promise<void> {
+    const secret = await this.stack.secret();
+    const [{ role }] = (await queryAs(secret, "SELECT current_user AS role")) as [{ role: string }];
+    const change = `ALTER DATABASE "${secret["PGDATABASE"]}" OWNER TO "${role}"`;
+    await queryAs(this.stack.environment, change, "postgres");
   }
 
   /** The update names a new login if, and only if, it has lost tables of its access. */
@@ -178,22 +203,43 @@ class Rotations {
   }
 
   /** Each valid login of `app` creates more objects, also an old one during its overlap. */
-  async #verify(): Promise<void> {
+  async #verify(added: readonly Login[]): Promise<void> {
+    const grants = added.map(
+      ({ index, env }) => `CREATE FUNCTION app.lent${index}() RETURNS int RETURN 1;
+        REVOKE EXECUTE ON FUNCTION app.lent${index} FROM PUBLIC; GRANT EXECUTE ON FUNCTION app.lent${index} TO "${env["PGUSER"]}"`,
+    );
+    await queryAs(await this.stack.secret(), grants.join("; "));
     const valid = this.#logins.filter(({ isRevoked }) => !isRevoked);
     for (const login of valid) {
       if (login.access === "other" && this.#objects.some(({ creator }) => creator === login)) continue;
       await connected(login.env, (client) => createObjects(client, login, this.#objects));
     }
-    for (const login of valid)
-      await connected(login.env, (client) => checkRights(client, login, this.#objects));
-    for (const { env } of this.#logins.filter(({ isRevoked }) => isRevoked))
+    const database = {
+      logins: this.#logins,
+      objects: this.#objects,
+      isOwnedByAdmins: this.#owner !== "usual",
+    };
+    for (const login of valid) await connected(login.env, (client) => checkRights(client, login, database));
+    for (const { env } of this.#logins.filter(({ isRevoked }) => isRevoked)) {
       await assert.rejects(queryAs(env, "SELECT"), { code: "28P01" });
+      const role = `SELECT FROM pg_roles WHERE rolname = '${env["PGUSER"]}'`;
+      assert.deepEqual(await queryAs(this.stack.environment, role, "postgres"), []);
+    }
 
     // As `status` asks.
     const { checks } = coreAt({ ...this.stack.environment, POSTGRES_DRIVER_NAME: postgresDriverName });
     const { PGDATABASE: bucketId = "", PGUSER: id = "", PGPASSWORD: secret = "" } = this.#current("app").env;
     const account = { bucketId, accountId: id, additionalBuckets: [] };
     const { key, rights, extras } = await checks.inspect(account, { id, secret }, "search");
-    assert.deepEqual([key, rights, extras?.found], ["works", { extra: [], lost: [] }, []]);
+    const expected = [
+      ...(this.#owner === "changed" ? ["owner"] : []),
+      ...(lendersOf(this.#current("app"), this.#logins).length > 0 ? ["borrowed"] : []),
+    ];
+    assert.deepEqual(
+      [key, rights, extras?.found.map(({ kind }) => kind), extras?.unchecked],
+      ["works", { extra: [], lost: [] }, expected, []],
+    );
+    if (this.#owner === "changed")
+      await queryAs(this.stack.environment, statementsIn(extras?.found[0]?.remedy), "postgres");
   }
 }
