@@ -8,6 +8,8 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { select } from "../../util/select";
 import { isRecord, withoutNulls } from "../../util/values";
 import { requireArguments } from "../../pulumi/inputs/arguments";
+import { guardLimits } from "../../pulumi/inputs/missing-outputs";
+import { stopInput } from "../../pulumi/program-stop";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
 import { DriverClusters, withoutKubernetesProvider } from "./store-provider";
@@ -192,7 +194,8 @@ export class Driver extends DynamicResource {
 
   constructor(name: string, args: DriverArgs = {}, opts?: pulumi.CustomResourceOptions) {
     requireArguments("Driver", name, args);
-    const given = withoutNulls(args);
+    const guarded = guardLimits(`Driver ${name}`, args);
+    const given = withoutNulls(guarded.args);
     const clusters = new DriverClusters(name, opts);
     const storeInput = (key: "s3" | "postgres") =>
       given[key] === undefined ? {} : { [key]: withSecretCredentials(clusters.store(key, given[key])) };
@@ -221,6 +224,7 @@ export class Driver extends DynamicResource {
       ...settings,
       driverName: given.driverName,
       logicalName: name,
+      ...(guarded.stop && stopInput(guarded.stop)),
       ...clusters.conflictsInput(settings),
       ...(given.environment && { plainAddresses: hasPlainAddresses(given.environment) }),
     };

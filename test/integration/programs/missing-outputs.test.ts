@@ -150,6 +150,7 @@ describe("an output that resolves to nothing, with a simulated engine and fake s
     ["app", expiry({ tags: { kind: missing } }), "omit settings.lifecycleRules[0].tags.kind"],
     ["app", { settings: { versioning: missing } }, "write settings.versioning: false (or omit it"],
     ["app", { settings: { policy: missing } }, 'write settings.policy: "" (or omit it'],
+    ["aws", { s3: { backend: "iam", permissionsBoundary: missing } }, 'write s3.permissionsBoundary: ""'],
     ["static", { bucketClaim: missing }, "omit bucketClaim"],
     ["controlled-app", { bucketName: missing }, 'write bucketName: ""'],
     ["controlled-class", { deletionPolicy: missing }, 'write deletionPolicy: "Retain"'],

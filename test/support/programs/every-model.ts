@@ -9,6 +9,7 @@ const controlled = { mode: "controller", namespace };
 /** One resource of each kind that is not frozen, by name. A resource follows those that it refers to. */
 const resources = {
   databases: ["Driver", { command: [FakeDatabaseDriver.command], contract: "deployment.v1alpha1" }],
+  aws: ["Driver", { s3: { backend: "iam" } }],
   bucket: ["Bucket", { driver }],
   logs: ["Bucket", { driver }],
   key: ["BucketAccess", { bucket: ref("bucket") }],
