@@ -33,6 +33,7 @@ export const resourceMocks: ReadonlyMap<string, ResourceMock> = new Map(
     "cosi:BucketAccess": core.bucketAccess,
     "cosi:RetainNotice": inputsOnly,
     "cosi:SettingsNotice": inputsOnly,
+    "cosi:Stop": inputsOnly,
     "cosi:Deployment": core.deployment,
     "cosi:DeploymentAccess": core.deploymentAccess,
     "cosi/kubernetes:CustomResourceDefinitions": definitions,

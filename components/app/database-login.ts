@@ -22,6 +22,7 @@ import { checksumOf } from "../secrets/secret-content";
 import type { AppLoginArgs } from "./app-database";
 import { appSecret } from "./app-secret";
 import type { AppLogin } from "./app-workload";
+import { describeLoginCa } from "./hidden-mounts";
 import { loginOutputs, type Database } from "./login-outputs";
 import type { AppScope } from "./scope";
 import { clusterTarget, secretTarget } from "./secret-target";
@@ -68,6 +69,7 @@ export function databaseLogin(
       [options, access.credentials],
       (known) => databaseKeys(...known),
     );
+    describeLoginCa(scope, keys);
     const tls = pulumi.unsecret(options.apply(tlsOptions));
     const { outputs, publish, secret } = declareSecret(
       clusterTarget(scope, driver),

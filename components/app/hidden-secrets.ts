@@ -1,9 +1,8 @@
 // Finds the buckets and databases that a container cannot see, because a later Secret in its `envFrom` has the same
 // variables.
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { resolveInput } from "../../provider/pulumi/derive";
 import type { SecretKeyOptions } from "../../provider/resources/bucket-access/credentials/secret-data";
-import { withCode } from "../../provider/util/errors";
 import { sameValue } from "../../provider/util/values";
 import type { AppComponent, AppLogin, AppWorkload } from "./app-workload";
 import type { Storage } from "./storage";
@@ -36,7 +35,7 @@ const described = new WeakMap<AppComponent, DescribedSecret>();
 /** The variables of `secretKeys` and `secretTemplates` whose value has the name of the data. */
 const namingVariables = { bucket: "bucketName", database: "(?:PGDATABASE|DATABASE_URL|JDBC_URL)" };
 
-/** Records the Secret of a bucket's key for {@link warnOfHiddenSecrets}. */
+/** Records the Secret of a bucket's key for {@link hiddenSecretProblems}. */
 export function describeBucketSecret(
   component: AppWorkload,
   logicalName: string,
@@ -51,7 +50,7 @@ export function describeBucketSecret(
   described.set(component, { logicalName, kind: "bucket", data, address: [component.endpoint], args });
 }
 
-/** Records the Secret of a database's login for {@link warnOfHiddenSecrets}. */
+/** Records the Secret of a database's login for {@link hiddenSecretProblems}. */
 export function describeLoginSecret(
   component: AppLogin,
   logicalName: string,
@@ -68,8 +67,8 @@ export function describeLoginSecret(
   });
 }
 
-/** Warns of each Secret whose data no variable of the container names. */
-export async function warnOfHiddenSecrets(sources: readonly EnvSource[]): Promise<void> {
+/** Describes each Secret whose data no variable of the container names. */
+export async function hiddenSecretProblems(sources: readonly EnvSource[]): Promise<string[]> {
   const entries = await Promise.all(
     sources.flatMap((source) => {
       const secret = described.get(source.component);
@@ -86,15 +85,15 @@ export async function warnOfHiddenSecrets(sources: readonly EnvSource[]): Promis
     return { entry, hider, isVisible: hider === undefined || hasOwnName };
   });
   const visible = found.flatMap(({ entry, isVisible }) => (isVisible ? entry.data : []));
-  for (const { entry, hider } of found) {
-    if (hider === undefined || entry.prefix === "" || hider.prefix === "") continue;
-    if (entry.data.every((data) => visible.some((other) => isSameData(data, other)))) continue;
-    const text =
-      `podInputs: the Secret of ${hider.label} hides that of ${entry.label}, because both have the same variables. ` +
-      `The container gets only the ${entry.kind} of ${hider.logicalName}. To use both, give one entry a prefix of its ` +
-      `own, as in { component, prefix: "${examplePrefix(hider)}" }. If this is intended, set prefix: "".`;
-    await pulumi.log.warn(withCode("SecretHidden", text));
-  }
+  return found.flatMap(({ entry, hider }) => {
+    if (hider === undefined || entry.prefix === "" || hider.prefix === "") return [];
+    if (entry.data.every((data) => visible.some((other) => maybeSameData(data, other)))) return [];
+    return (
+      `The Secret of ${hider.label} hides that of ${entry.label}, because both have the same variables. ` +
+      `The container would get only the ${entry.kind} of ${hider.logicalName}. To use both, give one entry a prefix of ` +
+      `its own, as in { component, prefix: "${examplePrefix(hider)}" }. If this is intended, set prefix: "".`
+    );
+  });
 }
 
 type Entry = Awaited<ReturnType<typeof resolveEntry>>;
@@ -128,10 +127,18 @@ async function resolveEntry({ component, prefix }: EnvSource, secret: DescribedS
   };
 }
 
-function isSameData(one: Entry["data"][number], other: Entry["data"][number]): boolean {
+/** Two resources have the same data only if one adopts it. If a preview lacks a name, the update then compares them. */
+function maybeSameData(one: Entry["data"][number], other: Entry["data"][number]): boolean {
   if (one.source === other.source) return true;
-  if (one.kind !== other.kind || one.name === "" || one.name !== other.name) return false;
+  if (one.kind !== other.kind) return false;
+  if (one.name === "" || other.name === "") return [one, other].some(({ source }) => adoptsData(source));
+  if (one.name !== other.name) return false;
   return one.address === undefined || other.address === undefined || sameValue(one.address, other.address);
+}
+
+/** A resource has an output for each of its inputs. */
+function adoptsData(source: object): boolean {
+  return "existingBucketId" in source || "existingDeploymentId" in source;
 }
 
 function examplePrefix({ logicalName }: Entry): string {

@@ -1,11 +1,14 @@
 import * as pulumi from "@pulumi/pulumi";
+import { derive } from "../../provider/pulumi/derive";
 import { ProgramError } from "../../provider/pulumi/program-error";
+import { dynamicProviderOf } from "../../provider/pulumi/provider-cluster";
+import { stopUpdate } from "../../provider/resources/stop-resource";
 import { withCode } from "../../provider/util/errors";
 import { isRecord } from "../../provider/util/values";
-import { isDefaultCaFolder } from "../secrets/database-keys";
 import type { TokenVolume, TokenVolumeMount } from "../secrets/token-volume";
 import type { AppComponent, CaVolume, CaVolumeMount } from "./app-workload";
-import { warnOfHiddenSecrets, type EnvSource } from "./hidden-secrets";
+import { hiddenMountProblem, withOneCaFolder } from "./hidden-mounts";
+import { hiddenSecretProblems, type EnvSource } from "./hidden-secrets";
 
 /** A component of {@link podInputs} whose variables get a prefix. */
 export interface PodInputsEntry {
@@ -13,7 +16,7 @@ export interface PodInputsEntry {
   component: AppComponent;
   /**
    * Starts the name of each variable: with `"LOGS_"`, the container gets `LOGS_BUCKET_NAME`. An empty string adds no
-   * prefix, and turns off the warning that this Secret hides another or is hidden by one.
+   * prefix, and allows this Secret to hide another or to be hidden by one.
    *
    * @default none
    */
@@ -33,15 +36,15 @@ export interface PodInputsOptions {
 /** The result of {@link podInputs}. */
 export interface PodInputs {
   /**
-   * For the `envFrom` of a container. If several Secrets have a variable, the last one sets it. Reading this property
-   * warns if the container would therefore not see a bucket or database.
+   * For the `envFrom` of a container. If several Secrets have a variable, the last one sets it. If the program reads
+   * this property, the update fails if the container would therefore not see a bucket or database.
    */
   readonly envFrom: pulumi.Output<{ secretRef: { name: string }; prefix?: string }[]>;
   /** For the annotations of a Pod template. They change with any of the Secrets, which restarts the Pods. */
   readonly podAnnotations: pulumi.Output<Record<string, string>>;
   /** For the `volumes` of a Pod. */
   readonly volumes: pulumi.Output<(TokenVolume | CaVolume)[]>;
-  /** For the `volumeMounts` of a container. */
+  /** For the `volumeMounts` of a container. The update fails if two logins need different CAs at the same path. */
   readonly volumeMounts: pulumi.Output<(TokenVolumeMount | CaVolumeMount)[]>;
 }
 
@@ -64,24 +67,26 @@ export function podInputs(
   const entries = components.map((entry) => (isComponent(entry) ? { component: entry } : entry));
   const envSources = withoutRepetitions(entries);
   const envFrom = pulumi.all(envSources.map(envFromOf)).apply(flatten);
-  let warning: Promise<void> | undefined;
   // Kubernetes rejects a repeated volume.
   const sources: (AppComponent & Partial<PodInputs>)[] = [
     ...new Set(entries.map(({ component }) => component)),
   ];
   const annotations = [pulumi.output(options.annotations), ...sources.map((source) => source.podAnnotations)];
+  const volumeMounts = pulumi.all(sources.map((source) => source.volumeMounts ?? [])).apply(withOneCaFolder);
+  const read: { -readonly [Key in keyof PodInputs]?: PodInputs[Key] } = {};
+  // A program that does not read one of these two properties passes the Secrets in another way, so nothing is hidden.
   return {
-    // A program that uses only the other properties passes the Secrets in another way, so nothing is hidden.
     get envFrom() {
-      // A failed input reports its error where it is consumed.
-      warning ??= warnOfHiddenSecrets(envSources).catch(() => undefined);
-      return envFrom;
+      const problems = async () => (await hiddenSecretProblems(envSources)).join("\n");
+      return (read.envFrom ??= checked(envFrom, sources, problems()));
+    },
+    get volumeMounts() {
+      return (read.volumeMounts ??= checked(volumeMounts, sources, hiddenMountProblem(sources)));
     },
     podAnnotations: pulumi
       .all(annotations)
       .apply((maps) => Object.fromEntries(maps.flatMap((map) => Object.entries(map ?? {})))),
     volumes: pulumi.all(sources.map(({ volumes }) => volumes ?? [])).apply(flatten),
-    volumeMounts: pulumi.all(sources.map(({ volumeMounts }) => volumeMounts ?? [])).apply(withOneCaFolder),
   };
 }
 
@@ -99,7 +104,7 @@ function withoutRepetitions(entries: readonly EnvSource[]): EnvSource[] {
   );
 }
 
-/** An empty prefix is left out, so that turning off the warning restarts no Pod. */
+/** An empty prefix is left out, so that accepting a hidden Secret restarts no Pod. */
 function envFromOf({ component: { envFrom }, prefix = "" }: EnvSource): PodInputs["envFrom"] {
   if (prefix === "") return envFrom;
   return pulumi.output(envFrom).apply((list) => list.map((source) => ({ ...source, prefix })));
@@ -109,10 +114,21 @@ function flatten<T>(lists: T[][]): T[] {
   return lists.flat();
 }
 
-/** Kubernetes rejects a repeated path. Any other repetition is left to it, because dropping one would hide its files. */
-function withOneCaFolder<Mount extends { mountPath: string }>(lists: Mount[][]): Mount[] {
-  const keyOf = (mount: Mount) => (isDefaultCaFolder(mount.mountPath) ? mount.mountPath : mount);
-  return [...new Map(lists.flat().map((mount) => [keyOf(mount), mount])).values()];
+/** Holds an output back until its check has passed, so that no workload gets it in an update that then fails. */
+function checked<Value>(
+  output: pulumi.Output<Value>,
+  [first]: readonly AppComponent[],
+  problem: Promise<string | undefined>,
+): pulumi.Output<Value> {
+  // A failed input reports its error where it is consumed.
+  const passed = problem
+    .catch(() => undefined)
+    .then(async (text) => {
+      if (!text) return;
+      const provider = pulumi.Resource.isInstance(first) ? dynamicProviderOf(first) : undefined;
+      await stopUpdate("podInputs", { code: "SecretHidden", text: `podInputs: ${text}` }, provider);
+    });
+  return derive([output, passed], ([value]) => value as Value);
 }
 
 function componentsProblem(components: unknown): string | undefined {

@@ -74,6 +74,7 @@ const sharedResources: ModelDescriptor["resources"] = {
   "cosi/kubernetes:Lookup": {},
   "cosi:RetainNotice": {},
   "cosi:SettingsNotice": {},
+  "cosi:Stop": {},
   "cosi/kubernetes:NameGuard": {},
   "cosi/kubernetes:WorkloadAnchor": {},
 };

@@ -6,6 +6,8 @@ import { FakeDatabaseDriver } from "./sequences/memory/fake-database-driver";
 import { MemoryStore } from "./sequences/memory/memory-store";
 import { wireInMemory } from "./sequences/memory/wiring";
 
+const server = { PGHOST: "db.invalid", PGPORT: "5432", PGDATABASE: "orders", PGSSLMODE: "verify-full" };
+
 /** Like `useSimulatedStack`, with the fakes of MinIO and of the API server. It starts no process. */
 export function useMemoryStack() {
   const cluster = new FakeApiServer();
@@ -17,7 +19,7 @@ export function useMemoryStack() {
   beforeEach(async () => {
     await Promise.all([store.clear(), cluster.clear()]);
     stack = await executor.createStack("staging");
-    disconnect = wireInMemory([store], cluster, undefined, new FakeDatabaseDriver());
+    disconnect = wireInMemory([store], cluster, undefined, new FakeDatabaseDriver(server));
   });
   afterEach(() => {
     disconnect();

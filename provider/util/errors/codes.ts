@@ -23,7 +23,7 @@ interface InputCodes {
   OptionIgnored: never;
   /** A warning: Pulumi runs a component's `beforeDelete` hook after it has deleted the component's keys, objects and data. [Move the hook](resource-options.md#run-a-hook-before-a-deletion). */
   HookTooLate: never;
-  /** A warning: two Secrets in the `envFrom` of `podInputs` have the same variables, so the container sees only the last bucket or database. [Give one a prefix](app-bucket.md#several-secrets-in-one-pod). If you intend that order, give one of the two entries `prefix: ""`, which silences the warning. A [custom key](secret.md#customize-the-secret) that names the hidden bucket or database also silences it. */
+  /** Two Secrets in the `envFrom` of `podInputs` have the same variables, so the container would see only the last bucket or database. [Give one a prefix](app-bucket.md#several-secrets-in-one-pod), or `prefix: ""` if you intend that order. If two logins mount different certificate authorities at the same path, set `secretMountPath` on one. */
   SecretHidden: never;
   /** A newer version of pulumi-cosi wrote the state. Install the tarball of that version. */
   UnsupportedState: never;

@@ -1,6 +1,4 @@
 import assert from "node:assert/strict";
-import { mock } from "node:test";
-import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
 import { databaseKeys } from "../../../components/secrets/database-keys";
@@ -84,8 +82,14 @@ describe("podInputs", () => {
     assert.deepEqual(await valueOf(volumes), [{ name: "token" }]);
   });
 
-  it("warns only of a bucket or database that no variable names", async () => {
-    await setMocks();
+  it("stops only for a bucket or database that no variable names", async () => {
+    const stops: string[] = [];
+    await setMocks({
+      newResource({ type, inputs }) {
+        if (type.endsWith("cosi:Stop")) stops.push(JSON.stringify(inputs));
+        return undefined;
+      },
+    });
     await pulumi.runtime.runInPulumiStack(async () => {
       const namespace = "shop";
       const driver = new cosi.Driver("store", {
@@ -134,25 +138,19 @@ describe("podInputs", () => {
         [[uploads, bucket("adopted", { existingBucketId: "uploads" })]],
         [[orders, new cosi.AppDatabaseAccess("bi", { database: orders })]],
       ];
-      const warn = mock.method(console, "warn", () => undefined);
       /** @param read The property that the program uses. */
-      const warningsOf = async (entries: (typeof cases)[number][0], read: keyof cosi.PodInputs) => {
-        warn.mock.resetCalls();
+      const hiddenIn = async (entries: (typeof cases)[number][0], read: keyof cosi.PodInputs) => {
         const inputs = cosi.podInputs(entries);
         await valueOf(pulumi.output([inputs[read], inputs[read], inputs.podAnnotations, inputs.volumes]));
-        await nextTurn();
-        const pattern = /\[SecretHidden\].* Secret of App\w+ (\w+) hides that of App\w+ (\w+)/;
-        return warn.mock.calls.map(({ arguments: [text] }) =>
-          pattern.exec(String(text))?.slice(1).join(" > "),
-        );
+        const found = stops
+          .splice(0)
+          .join()
+          .matchAll(/Secret of App\w+ (\w+) hides that of App\w+ (\w+)/g);
+        return [...found].map(([, hider, hidden]) => `${hider} > ${hidden}`);
       };
-      try {
-        for (const [index, [entries, ...expected]] of cases.entries())
-          assert.deepEqual(await warningsOf(entries, "envFrom"), expected, `case ${index}`);
-        assert.deepEqual(await warningsOf([uploads, logs], "volumeMounts"), []);
-      } finally {
-        warn.mock.restore();
-      }
+      for (const [index, [entries, ...expected]] of cases.entries())
+        assert.deepEqual(await hiddenIn(entries, "envFrom"), expected, `case ${index}`);
+      assert.deepEqual(await hiddenIn([uploads, logs], "volumeMounts"), []);
     });
     await pulumi.runtime.disconnect();
   });

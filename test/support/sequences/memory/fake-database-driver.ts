@@ -13,6 +13,9 @@ export class FakeDatabaseDriver {
   /** By role. */
   readonly passwords = new Map<string, string>();
 
+  /** @param variables Further variables of every login. */
+  constructor(private readonly variables: Readonly<Record<string, string>> = {}) {}
+
   readonly #identity: IdentityServer = {
     driverGetInfo(_call, done) {
       done(null, { name: "databases.example.com" });
@@ -33,6 +36,7 @@ export class FakeDatabaseDriver {
       const password = randomUUID();
       this.passwords.set(name, password);
       const secrets = new Map([
+        ...Object.entries(this.variables),
         ["PGUSER", name],
         ["PGPASSWORD", password],
         ["DATABASE_URL", `postgresql://${name}:${password}@db.invalid/${deploymentId}`],
