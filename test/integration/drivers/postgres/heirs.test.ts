@@ -123,6 +123,22 @@ for (const version of [15, 18] as const) {
       assert.equal(await codeOf(next, "UPDATE part SET b = 1"), denied);
     });
 
+    it("gets the login's tables as usual if a superuser or the login itself was made the database's owner", async () => {
+      const first = await server.grant({});
+      const giveDatabaseTo = (role: string) =>
+        server.superuser.query(`ALTER DATABASE "${server.database}" OWNER TO "${role}"`);
+      await run(first, "CREATE TABLE one ()");
+      await giveDatabaseTo("postgres");
+      const second = await server.rotate(first);
+      await run(second, "ALTER TABLE one ADD id serial; CREATE TABLE two ()");
+      await giveDatabaseTo(second.user);
+      const third = await server.rotate(second);
+      assert.match(third.warnings, /owner was changed .* ownsDatabase/);
+      await run(third, "ALTER TABLE one ADD n int; ALTER TABLE two ADD n int; CREATE TEMP TABLE scratch ()");
+      await run(server.migrator, "CREATE SCHEMA other");
+      assert.deepEqual(await server.extrasOf(third), []);
+    });
+
     it("lets the successor revoke what the login granted, and gives a reused name nothing", async () => {
       const [old, guest] = [await server.grant({}), await server.grant(connect)];
       await run(server.migrator, `CREATE TABLE named (); GRANT SELECT ON named TO "${old.user}"`);
