@@ -66,7 +66,8 @@ export async function requireUsableAddress(
 
   // Under `--replace`, after a rename without an alias, and with `adoptSecret`, only the Secret has the earlier address.
   const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-  const live = await readSecret(client, secret);
+  // A request of cosi-2020-07 for a ServiceAccount names no Secret.
+  const live = secret.name === "" ? undefined : await readSecret(client, secret);
   const present = live && hostInSecret(inputs, decoded(secretFormat, live.object));
   if (present !== undefined && !isLocalHost(present)) throw loopbackError(inputs, replacesAddress);
   if (present !== undefined || live?.values.some((value) => value.includes(host)) === true) return;
