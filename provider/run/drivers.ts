@@ -1,5 +1,6 @@
 import { sameDriverName } from "../contracts/driver-name";
 import { type DriverReference, sharesIds } from "../driver/reference";
+import { errorText } from "../util/error-text";
 import { select } from "../util/select";
 import { containsUnknown, isUnknown } from "../util/values";
 import { describeDriver, isLocationKnown, locationKey, type ConnectionSettings } from "../driver/settings";
@@ -18,7 +19,11 @@ interface DriverRecord {
   product?: string | undefined;
   /** It has reported the extension, in this run or an earlier one. */
   servesExtension?: boolean;
+  /** The settings in its own state entry. A failed update can leave its buckets and accesses with earlier ones. */
+  entry?: DriverReference;
 }
+
+type EntryAction = (entry: DriverReference) => Promise<void>;
 
 /**
  * The current settings of each Driver resource. A bucket or access that is being deleted still has the settings
@@ -28,12 +33,35 @@ export class Drivers {
   /** By seed. */
   readonly #records = new Map<string, DriverRecord>();
   readonly #seeds = new Map<string, Set<string>>();
+  /** By seed. */
+  readonly #awaitingEntry = new Map<string, EntryAction[]>();
 
   /**
    * Records a Driver resource's own settings once they are fully known. Never pass the copy in a bucket's state.
    */
   record(reference: DriverReference): void {
     if (!containsUnknown(reference)) this.learn(reference.seed, { settings: reference });
+  }
+
+  /** Runs the action with the Driver's own state entry. If the run lacks that entry, {@link recordEntry} runs it. */
+  async withOwnEntry(seed: string, action: EntryAction): Promise<void> {
+    const { entry } = this.of(seed);
+    if (entry !== undefined) return action(entry);
+    const actions = this.#awaitingEntry.get(seed) ?? [];
+    actions.push(action);
+    this.#awaitingEntry.set(seed, actions);
+  }
+
+  /** Runs all actions that await the entry, even if some fail. */
+  async recordEntry(entry: DriverReference): Promise<void> {
+    this.learn(entry.seed, { entry });
+    const actions = this.#awaitingEntry.get(entry.seed) ?? [];
+    this.#awaitingEntry.delete(entry.seed);
+    const results = await Promise.allSettled(actions.map((action) => action(entry)));
+    const failures = results.flatMap((result) =>
+      result.status === "rejected" ? [errorText(result.reason)] : [],
+    );
+    if (failures.length > 0) throw new Error(failures.join("\n"));
   }
 
   learn(seed: string, facts: DriverRecord): void {

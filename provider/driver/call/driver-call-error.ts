@@ -26,6 +26,8 @@ export interface DriverCallErrorDetails {
   readonly hint?: string | undefined;
   /** See {@link Failure.unrecordedBucket}. */
   readonly unrecordedBucket?: string | undefined;
+  /** See {@link Failure.storeOverride}. */
+  readonly storeOverride?: string | undefined;
   readonly attempts: number;
   readonly seconds: number;
   /** True if any attempt may have taken effect. */
@@ -84,5 +86,7 @@ export interface Failure {
   readonly hint?: string | undefined;
   /** The driver rejected the call because this bucket has no ownership record. */
   readonly unrecordedBucket?: string;
+  /** The driver has rejected the call as meant for another store, and would take it with this store accepted. */
+  readonly storeOverride?: string | undefined;
   readonly reading?: InterpretedError;
 }

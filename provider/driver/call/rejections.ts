@@ -63,7 +63,8 @@ export function readRejection(
       ? "Configure the driver for the original store. If this is that store or its replacement, run the command again with " +
         `${acceptStoreVariable}=${override}.`
       : "Then repeat the command. To go back instead, restore the Driver's earlier settings.";
-    return { ...failure, errorCode: "WrongStore", unprocessed: true, hint };
+    const storeOverride = isOverridable ? override : undefined;
+    return { ...failure, errorCode: "WrongStore", unprocessed: true, storeOverride, hint };
   }
   if (retained !== undefined && scope !== undefined) {
     scope.wasSkipped = true;

@@ -120,6 +120,7 @@ export class RetryState {
       reason: failure.reason,
       hint: failure.hint ?? failure.reading?.hint,
       unrecordedBucket: failure.unrecordedBucket,
+      storeOverride: failure.storeOverride,
       subject: this.#target.subject,
       terms: this.#terms,
       advice: this.#target.advice,

@@ -21,6 +21,7 @@ import { bucketRecordInput } from "../driver/record-input";
 import { type BucketSecretOptions, hasSecretOptions } from "./credentials/secret-data";
 import { originInput } from "../../pulumi/origin";
 import type { OrNone } from "../../util/suggested";
+import { announceNewAddress } from "../driver/settings-notice-resource";
 
 /**
  * When to rotate credentials. One `up` grants a new account, updates all dependent resources and then revokes the old
@@ -357,6 +358,7 @@ export class BucketAccess extends DynamicResource {
       parent: parentUrn(opts),
     };
     super("cosi", "BucketAccess", "bucket-access/provider", name, props, accessReplacementOrder(args, opts));
+    announceNewAddress(driver, this);
     if (!hasSecretOptions(args)) this.secretData = pulumi.output(null);
     const isTyped = args.typedParameters?.includes("prefix") === true;
     this.#definesPrefix = () =>

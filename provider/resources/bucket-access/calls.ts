@@ -33,6 +33,7 @@ import { KeyVerifier } from "./checking/key-verifier";
 import { requireUsableAddress } from "./credentials/loopback-address";
 import { followPostgresAddress } from "./credentials/postgres-address";
 import { withSecretCa } from "./credentials/store-address";
+import { revokeAtNewAddress } from "./removing/new-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./removing/revoke-credentials";
 import { requiresRoles, serviceAccountParameters } from "./planning/service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
@@ -382,6 +383,20 @@ export async function revokeAccount(
  * @throws PartialRevokeError if only some credentials were revoked.
  */
 export async function sendRevoke(
+  permit: RevokePermit,
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: RevocableAccount,
+  attempt: Attempt,
+  journal?: RevokeJournal,
+): Promise<void> {
+  await revokeAtDriver(permit, ctx, inputs, account, attempt, journal);
+  await revokeAtNewAddress(ctx, inputs, account.accountId, (access) =>
+    revokeAtDriver(permit, ctx, access, account, { earlierAttempt: true }),
+  );
+}
+
+async function revokeAtDriver(
   permit: RevokePermit,
   ctx: RunContext,
   inputs: CheckedInputs,

@@ -12,6 +12,7 @@ import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
 import type { AccessObjects } from "../../lifecycle/model";
 import type { RevokeNotFound } from "../../keys/not-found";
 import type { WorkloadSecret } from "../../run/access-records";
+import { announceNewAddress } from "../driver/settings-notice-resource";
 
 /** An existing account for a deployment, with its credentials. */
 export interface ExistingDeploymentAccount {
@@ -164,5 +165,6 @@ export class DeploymentAccess extends DynamicResource {
       props,
       accessReplacementOrder(args, opts),
     );
+    announceNewAddress(driver, this);
   }
 }

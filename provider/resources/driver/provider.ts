@@ -3,7 +3,7 @@ import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import { create, read, update } from "./lifecycle";
 import { showAddresses } from "./plain-addresses";
 import { check, diff } from "./plan";
-import type { DriverInputs, DriverOutputs } from "./state";
+import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { withCapabilities } from "./capabilities";
@@ -30,8 +30,8 @@ export function createProvider(ctx: RunContext) {
     create: (inputs) => create(ctx, inputs),
     read: (id, props) => Promise.resolve(read(id, props)),
     update: (_id, olds, news) => update(ctx, olds, news),
-    // The driver is external, or exits with this process.
-    delete: () => Promise.resolve(),
+    // The driver is external, or exits with this process. Only revokes at its new address may be left to do.
+    delete: (_id, olds) => ctx.drivers.recordEntry(referenceTo(olds)),
   });
   return hosted(ctx, withTypeValidation<DriverInputs, DriverOutputs>("Driver", operations));
 }

@@ -1,7 +1,10 @@
 import * as pulumi from "@pulumi/pulumi";
+import type { DriverReference } from "../../driver/reference";
+import { connectionSettingsOf } from "../../driver/settings";
 import { resolveInput } from "../../pulumi/derive";
 import { DynamicResource } from "../../pulumi/resource";
-import { readRecord, sameValue } from "../../util/values";
+import { isRecord, readRecord, sameValue } from "../../util/values";
+import { reachesOtherAddress } from "./other-address";
 
 /** The settings that hold credentials, or the address that belongs to them. */
 const connectionKeys = ["s3", "postgres", "pod", "endpoint", "tls", "command", "environment"];
@@ -32,15 +35,43 @@ export async function announceSettings(
   if (seed === undefined || value === undefined) return;
   const declared = readRecord(value);
   const isSame = await Promise.all(compared.map(async (key) => sameValue(await stored(key), declared[key])));
-  if (isSame.every(Boolean)) return;
   // The recorded name and cluster stay, so that another driver or cluster is still rejected.
   const recorded = { seed, driverName: await stored("driverName"), clusterUid: await stored("clusterUid") };
-  await resolveInput(new SettingsNotice(name, driver, { ...declared, ...recorded }).id);
+  const reference = { ...declared, ...recorded };
+  if (isSame.every(Boolean)) unchanged.set(driver, { name, reference });
+  else await resolveInput(new SettingsNotice(name, driver, "declaredSettings", reference).id);
+}
+
+/** The Drivers whose state entry has their declared settings, until a notice has passed those on. */
+const unchanged = new WeakMap<pulumi.CustomResource, { readonly name: string; readonly reference: object }>();
+
+/**
+ * Passes a Driver's stored settings to the provider if the state of one of its accesses has another address, as after a
+ * failed update. `destroy --run-program` then revokes at both addresses. After an ordinary update, the two agree.
+ */
+export function announceNewAddress(driver: pulumi.CustomResource, access: pulumi.CustomResource): void {
+  const announce = async () => {
+    // The access was registered with the Driver's seed, so `announceSettings` has finished.
+    const { value } = await resolveInput<unknown>(Reflect.get(access, "driver"));
+    const found = unchanged.get(driver);
+    if (found === undefined || !isRecord(value)) return;
+    const settingsOf = (settings: object) => connectionSettingsOf(settings as DriverReference);
+    if (!reachesOtherAddress(settingsOf(value), settingsOf(found.reference))) return;
+    unchanged.delete(driver);
+    new SettingsNotice(found.name, driver, "storedSettings", found.reference);
+  };
+  // A failed registration reports its error itself.
+  announce().catch(() => undefined);
 }
 
 class SettingsNotice extends DynamicResource {
-  constructor(name: string, driver: pulumi.CustomResource, reference: object) {
-    const props = { declaredSettings: pulumi.secret(JSON.stringify(reference)) };
+  constructor(
+    name: string,
+    driver: pulumi.CustomResource,
+    input: "declaredSettings" | "storedSettings",
+    reference: object,
+  ) {
+    const props = { [input]: pulumi.secret(JSON.stringify(reference)) };
     const opts = { id: name, parent: driver, protect: false };
     super("cosi", "SettingsNotice", "resources/driver/settings-notice", name, props, opts);
   }

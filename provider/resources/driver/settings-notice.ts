@@ -10,6 +10,8 @@ import { referenceTo, type DriverInputs } from "./state";
 interface Notice {
   /** A `DriverReference` as JSON. It is no output, so a later refresh of the notice passes nothing on. */
   readonly declaredSettings?: string;
+  /** The same for the settings in the Driver's state entry, which an update has validated. */
+  readonly storedSettings?: string;
 }
 
 const readOnly = {
@@ -45,8 +47,10 @@ export function createProvider(ctx: RunContext) {
   return hosted<Notice, Notice>(ctx, {
     ...readOnly,
     check: (_olds, inputs) => Promise.resolve({ inputs }),
-    async read(id, { declaredSettings } = {}) {
+    async read(id, { declaredSettings, storedSettings } = {}) {
       if (declaredSettings !== undefined) await record(id, JSON.parse(declaredSettings) as DriverReference);
+      if (storedSettings !== undefined)
+        await ctx.drivers.recordEntry(referenceTo(JSON.parse(storedSettings) as DriverReference));
       return { id, props: {} };
     },
   });

@@ -3,9 +3,12 @@ import { contractTerms } from "../../../contracts/registry";
 import { storeScope } from "../../../driver/call/store-scope";
 import type { DriverReference } from "../../../driver/reference";
 import type { ResolvedDriver } from "../../../run/drivers";
-import { containsUnknown, nonEmpty, sameValue } from "../../../util/values";
+import { containsUnknown, nonEmpty } from "../../../util/values";
 import { isBundledPostgresDriver } from "../../deployment/identity";
+import { declaresOtherAddress } from "../../driver/other-address";
 import { addressOfStore } from "../../store/store-match";
+
+export { declaresOtherAddress };
 
 interface StoredDriver {
   readonly driver: DriverReference;
@@ -61,19 +64,6 @@ function printableAddress(
     ) ||
     ((driver.s3 ?? driver.postgres) !== undefined && !plainEndpoint);
   return mayBeSecret ? undefined : nonEmpty(addressOfStore(identity));
-}
-
-/**
- * True if the Driver's inputs give a bundled driver another store address than the state has. A preview can only
- * compare inputs. An update asks the driver which store it reaches: see `matchStore`.
- */
-export function declaresOtherAddress(stored: ResolvedDriver, current: ResolvedDriver): boolean {
-  const partsOf = ({ s3, postgres, environment = {} }: ResolvedDriver) => [
-    s3?.service ?? s3?.endpoint ?? environment["S3_DRIVER_S3_ENDPOINT"],
-    postgres?.service ?? postgres?.host ?? environment["PGHOST"],
-    postgres?.port ?? environment["PGPORT"],
-  ];
-  return !sameValue(partsOf(stored), partsOf(current));
 }
 
 /** Names a store by the Driver's `s3` address. It needs no call, so it works in a preview. */
