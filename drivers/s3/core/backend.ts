@@ -35,6 +35,8 @@ export interface Backend {
   readonly recordsAreOptional?: boolean;
   /** True if the store is known to return earlier values after a write. Its records are then read several times. */
   readonly isEventuallyConsistent?: boolean;
+  /** True if the store may be one that gives a new bucket the expiry of a deleted bucket with the same name. */
+  readonly mayInheritExpiry?: boolean;
   /** Absent if the store takes lifecycle rules as S3 does. */
   readonly lifecycleDialect?: LifecycleDialect;
   /** Replaces how single settings are read and written. */

@@ -22,6 +22,7 @@ import {
 } from "./parameters";
 import { type BucketSettings, bucketSettings } from "./settings/bucket-settings";
 import { applyParameters } from "./settings/apply-parameters";
+import { removeInheritedExpiry } from "./settings/inherited-expiry";
 import { requireSettled } from "./stale-reads";
 import {
   isOfOtherRegion,
@@ -353,6 +354,7 @@ export class Buckets {
     const user = settings.owner === "" ? undefined : settings.owner;
     try {
       const versioning = bucketParameter(parameters, "versioning") === "true";
+      await removeInheritedExpiry(this.backend, name);
       await applyParameters(this.backend, name, { ...settings, versioning });
       await this.backend.buckets.setRecord(name, withUser(identityTags, user));
       if (user !== undefined) await this.backend.owners?.grant(user, name);

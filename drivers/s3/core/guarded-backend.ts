@@ -116,6 +116,7 @@ export function guardedBackend(backend: Backend): Backend {
     unsupported: backend.unsupported,
     recordsAreOptional: backend.recordsAreOptional,
     isEventuallyConsistent: backend.isEventuallyConsistent,
+    mayInheritExpiry: backend.mayInheritExpiry,
     lifecycleDialect: backend.lifecycleDialect,
     // They need the client that `withClient` guards.
     accessors: backend.accessors,

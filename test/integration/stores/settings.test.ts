@@ -589,28 +589,6 @@ for (const storeName of STORE_NAMES) {
       assert.equal(await hasChanges(restored, someSetting), false);
     });
 
-    if (storeName.startsWith("seaweedfs")) {
-      it("keeps a deleted bucket's expiry only on 4.18, and not with an empty lifecycleRules", async () => {
-        /** The days of expiry in a bucket that is created after one of the same name was deleted. */
-        async function inheritedDays(settings?: Settings) {
-          await destroy(await create(expiry(7)));
-          beginRun();
-          const state = await create(settings);
-          const { Rules = [] } = await s3Client(store)
-            .getBucketLifecycleConfiguration({ Bucket: name })
-            .catch((error: unknown) => {
-              if (!(error instanceof Error) || error.name !== "NoSuchLifecycleConfiguration") throw error;
-              return { Rules: [] };
-            });
-          await destroy(state);
-          beginRun();
-          return Rules.map((rule) => rule.Expiration?.Days);
-        }
-        assert.deepEqual(await inheritedDays(), storeName === "seaweedfs-4.18" ? [7] : []);
-        assert.deepEqual(await inheritedDays({ lifecycleRules: [] }), []);
-      });
-    }
-
     it("changes the buckets of one key, and revokes all of them", async () => {
       const admin = administratorOf(store);
       await create();

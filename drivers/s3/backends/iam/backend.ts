@@ -5,7 +5,7 @@ import type { Backend } from "../../core/backend";
 import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
-import { hostedStore } from "../plain/hosted-stores";
+import { hostedStore, isHosted } from "../plain/hosted-stores";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { AmazonBuckets, optionalIntents } from "./amazon-buckets";
@@ -34,6 +34,7 @@ export function iamBackend(context: BackendContext): Backend {
   });
   return {
     isEventuallyConsistent,
+    mayInheritExpiry: !isHosted(config.s3Endpoint),
     buckets: new (isAmazon ? AmazonBuckets : TaggedBuckets)(store, recent, isEventuallyConsistent),
     intents: isAmazon ? optionalIntents(userIntents(users, driver)) : userIntents(users, driver),
     ...(isAmazon && {

@@ -10,7 +10,7 @@ import type { BackendContext } from "../context";
 import { aclGrants } from "../holder-searches";
 import { listS3Buckets } from "../listed-buckets";
 import { PlainBuckets } from "./buckets";
-import { hostedStore } from "./hosted-stores";
+import { hostedStore, isHosted } from "./hosted-stores";
 import { sendOnlyContentMd5 } from "./requests";
 
 const NO_USERS = "the s3 backend has no API for users and keys";
@@ -55,6 +55,7 @@ export function plainBackend(context: BackendContext): Backend {
     unsupported: buckets.unsupported,
     recordsAreOptional: true,
     isEventuallyConsistent: hosted.isEventuallyConsistent === true,
+    mayInheritExpiry: !isHosted(s3Endpoint),
     ...(hosted.lifecycleDialect && { lifecycleDialect: hosted.lifecycleDialect }),
     ...(isAmazon && {
       accessors: { policy: amazonPolicy(partitionOf(region).name), notifications: amazonNotifications },

@@ -107,3 +107,8 @@ export function hostedStore(endpoint = ""): HostedStore {
   const host = `.${URL.parse(endpoint)?.hostname ?? ""}`;
   return Object.entries(HOSTED_STORES).find(([domain]) => host.endsWith(`.${domain}`))?.[1] ?? {};
 }
+
+/** True for Amazon S3, which is also the default endpoint, and for the other hosted stores that are known. */
+export function isHosted(endpoint: string | undefined): boolean {
+  return endpoint === undefined || Object.keys(hostedStore(endpoint)).length > 0;
+}
