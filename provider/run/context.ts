@@ -14,11 +14,11 @@ import { DriverNames, Drivers } from "./drivers";
 import { ObjectUsage } from "./object-usage";
 import { SecretWriters } from "./secret-writers";
 import { SettingWriters } from "./setting-writers";
-import { BucketRecords } from "./store-records";
+import { BucketRecords, type FormerAdoption } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 import { FormerBuckets } from "./former-buckets";
 import { StackState } from "./stack-state";
-import { Steps } from "./steps";
+import { Steps, type History } from "./steps";
 
 /**
  * The services and state that all resources share during one preview or update.
@@ -54,6 +54,8 @@ export class RunContext {
   readonly buckets = new OwnershipIndex(this.drivers, this.steps);
   readonly accounts = new OwnershipIndex(this.drivers, this.steps);
   readonly bucketRecords = new BucketRecords();
+  /** The data that each resource has adopted and left. */
+  readonly formerAdoptions: Map<History, readonly FormerAdoption[]> = new Map();
   readonly objectUsage = new ObjectUsage();
   readonly objectWriters = new ObjectWriters(this.clusters);
   readonly secretWriters = new SecretWriters();

@@ -2,6 +2,7 @@
 // answers questions about its result.
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
+import { decideDeletion, mayLoseData, storedFacts } from "../deletion/decision";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { pathOf, type ObjectReference } from "../kubernetes/object";
 import type { KubernetesTarget } from "../kubernetes/target";
@@ -120,6 +121,7 @@ export interface StoredPosition {
 /** One entry of the state. A resource has several while the entries that it has replaced await their delete. */
 interface Entry extends StoredPosition {
   readonly id: string | null;
+  readonly created: string | null;
   /** `<URN>::<ID>` of its provider. */
   readonly provider: string;
   readonly dependencies: readonly unknown[];
@@ -291,6 +293,21 @@ export class ExportedState {
     );
   }
 
+  /**
+   * The entries whose removal would delete the bucket or database with this ID. Each is named by the time of its create,
+   * which a rename keeps, and which a later resource of the same name does not share.
+   */
+  deletersOfData(id: string): string[] {
+    return this.#entries
+      .filter(({ type }) => /(dynamic\/cosi|cosi:index):(Bucket|Deployment)$/.test(type))
+      .filter((entry) => {
+        const outputs = decodeState(entry.outputs);
+        const hasId = [entry.id, outputs["bucketId"], outputs["deploymentId"]].includes(id);
+        return hasId && !entry.retainOnDelete && mayLoseData(decideDeletion(storedFacts(outputs)));
+      })
+      .map(({ created, urn }) => created ?? urn);
+  }
+
   /** The decoded outputs of the resources that have the bucket with this ID through a Driver, without replaced entries. */
   resourcesOfBucket(bucketId: string, driverSeed: string): Record<string, unknown>[] {
     return this.#entries
@@ -420,6 +437,7 @@ function parseEntry(resource: unknown): Entry {
     parent: stringAt(entry, "parent") ?? "",
     type: stringAt(entry, "type") ?? "",
     id: stringAt(entry, "id"),
+    created: stringAt(entry, "created"),
     provider: stringAt(entry, "provider") ?? "",
     dependencies: listAt(entry, "dependencies"),
     isPendingDelete: entry["delete"] === true,

@@ -28,6 +28,13 @@ export interface BucketRecordInput {
   readonly ownership?: Ownership | null;
 }
 
+/** Data that a resource had adopted until its replacement. This is a stored format. */
+export interface FormerAdoption {
+  readonly id: string;
+  /** The state entries that would then have deleted it. Absent if the state was unknown, or has not been read. */
+  readonly owners?: readonly string[];
+}
+
 /** The records of the program's buckets, for the grants of their accesses. */
 export class BucketRecords {
   readonly #records = new Map<string, StoreRecord>();

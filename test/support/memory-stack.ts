@@ -27,16 +27,12 @@ export function useMemoryStack() {
   after(() => executor.stop());
 
   const driver = { type: "Driver", name: "driver", args: { command: ["cosi-driver-s3"] } };
+  const run = (program: readonly Declaration[], options: Partial<Invocation> = {}) =>
+    stack.run({ command: "up", program: [driver, ...program], variables: store.variables, ...options });
   const update =
     (expected: "succeeded" | "failed") =>
     async (program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<string> => {
-      const { variables } = store;
-      const { status, output } = await stack.run({
-        command: "up",
-        program: [driver, ...program],
-        variables,
-        ...options,
-      });
+      const { status, output } = await run(program, options);
       assert.equal(status, expected, output);
       return output;
     };
@@ -44,6 +40,7 @@ export function useMemoryStack() {
     driver: { $resource: driver.name },
     store: () => store,
     secrets: () => cluster.secrets(),
+    run,
     up: update("succeeded"),
     failingUp: update("failed"),
   };

@@ -5,11 +5,11 @@ import { withSteps } from "../../pulumi/operations";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
-import type { Options } from "../../run/steps";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretTarget } from "../secret-target";
 import { read } from "./lifecycle";
 import { check, diff } from "./planning/plan";
+import { withFormerAdoptions } from "./removing/former-adopters";
 import { withDeleteAdvice } from "./removing/rejected-delete";
 import { remove } from "./removing/remove";
 import { requireRestorable } from "./creating/restored-bucket";
@@ -23,7 +23,7 @@ import {
   refreshSettings,
   updateWithSettings,
 } from "./settings/settings";
-import type { BucketInputs, BucketOutputs } from "./state";
+import type { BucketHistory, BucketInputs, BucketOutputs } from "./state";
 import { bucketGuard, publish, published, updateInStore, warnIfMissing } from "./checking/bucket-guard";
 import { isBeingConfirmed } from "./checking/confirmation";
 import { guardDeclaredFilters } from "./settings/declared-rules";
@@ -38,8 +38,9 @@ import { knownContract } from "../../contracts/registry";
 export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);
 
-  async function updateBucket(olds: BucketOutputs, news: BucketInputs, options: Options) {
-    const result = await store.write(olds, news, options, () =>
+  async function updateBucket(olds: BucketOutputs, given: BucketInputs, history: BucketHistory) {
+    const news = await withFormerAdoptions(ctx, given, history);
+    const result = await store.write(olds, news, history.options, () =>
       updateInStore(ctx, olds, news, updateWithSettings),
     );
     return published(ctx, result, news);
@@ -70,12 +71,12 @@ export function createProvider(ctx: RunContext) {
         result.changes === true ||
         (isDeclared && isBeingConfirmed(olds));
       if (isDeclared) publish(ctx, olds, news);
-      if (isDeclared && !changes)
-        keepSettings(ctx, olds, (state) => updateBucket(state, news, step.history.options));
+      if (isDeclared && !changes) keepSettings(ctx, olds, (state) => updateBucket(state, news, step.history));
       return { ...result, changes };
     },
 
-    async create(inputs, history) {
+    async create(given, history) {
+      const inputs = await withFormerAdoptions(ctx, given, history);
       await requireSecretTarget(ctx, history);
       await requireRestorable(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
@@ -85,7 +86,7 @@ export function createProvider(ctx: RunContext) {
       return published(ctx, result, inputs);
     },
 
-    update: (_id, olds, news, history) => updateBucket(olds, news, history.options),
+    update: (_id, olds, news, history) => updateBucket(olds, news, history),
 
     read: (id, olds) =>
       store.read(olds, async () => {

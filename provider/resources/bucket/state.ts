@@ -26,6 +26,7 @@ import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
 import { withCode } from "../../util/errors";
 import { storedFacts, type DeletionPolicy, type StoredProperties } from "../../deletion/decision";
+import type { FormerAdoption } from "../../run/store-records";
 import type { History, Options } from "../../run/steps";
 
 export type { DeletionPolicy };
@@ -49,6 +50,8 @@ export interface BucketInputs
    * created with. `check` adds it, so that reverting those inputs returns to the earlier bucket.
    */
   __formerNames?: Record<string, string>;
+  /** Only in the inputs of a create or an update, and in the outputs. See `removing/former-adopters.ts`. */
+  __formerAdoptions?: readonly FormerAdoption[];
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;

@@ -10,6 +10,7 @@ import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
 import { create, read, update } from "../bucket/lifecycle";
 import { check, diff } from "../bucket/planning/plan";
+import { withFormerAdoptions } from "../bucket/removing/former-adopters";
 import { withDeleteAdvice } from "../bucket/removing/rejected-delete";
 import { remove } from "../bucket/removing/remove";
 import { requireRestorable } from "../bucket/creating/restored-bucket";
@@ -45,7 +46,8 @@ export function createProvider(ctx: RunContext) {
       return olds.__pendingParameters === undefined ? result : { ...result, changes: true };
     },
 
-    async create(inputs, history) {
+    async create(given, history) {
+      const inputs = await withFormerAdoptions(ctx, given, history);
       await requireSecretTarget(ctx, history);
       await requireRestorable(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
@@ -55,7 +57,8 @@ export function createProvider(ctx: RunContext) {
       return published(ctx, result, inputs);
     },
 
-    async update(_id, olds, news, history) {
+    async update(_id, olds, given, history) {
+      const news = await withFormerAdoptions(ctx, given, history);
       const result = await store.write(olds, news, history.options, () =>
         updateInStore(ctx, olds, news, (_ctx, current) => {
           // Changed parameters must not repeat the create call, which would recreate a dropped database.

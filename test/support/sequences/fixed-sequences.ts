@@ -241,6 +241,12 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the retry of an update that removes an owner and gives its adopter a new bucket": `minio minio
+    staging add slot=a app delete=emptying; staging share slot=c app of=a; staging up
+    staging remove slot=a; staging add slot=c app; staging up-failing-rollout retry`,
+  "the removal of an owner whose adopter gets a bucket with a chosen name": `minio minio
+    staging add slot=a delete=emptying; staging share slot=c of=a; staging up
+    staging remove slot=a; staging add slot=c bucket=photos; staging up`,
   "a destroy after a create whose reply was lost, in a store without records": `plain plain
     staging add slot=c delete=emptying; staging up-in-outage at=1 lost-reply then=edit; staging destroy`,
   "the replacement of a lost bucket while another bucket cannot be deleted": `minio minio

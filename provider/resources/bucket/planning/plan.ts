@@ -29,6 +29,7 @@ import {
   warnOfPlainId,
 } from "../../shared-plan";
 import { isMoveAccepted } from "../../store/store-match";
+import { recordFormerAdoptions } from "../removing/former-adopters";
 import { computeBucketName } from "./naming";
 import { adoptedMessage, parametersMessage } from "./plan-errors";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
@@ -334,6 +335,7 @@ export function diff(
   // `isChecked` is false in a refresh, and when the engine asks whether to delete the bucket along with a dependency
   // that it replaces. In both cases, `check` has not seen `news`.
   const isChecked = reason === "program";
+  recordFormerAdoptions(ctx, olds, news, { reason, history }, { isReplaced: replaces.length > 0 });
   if (replaces.length > 0) {
     planReplacement(ctx, olds, news, { replaces, isChecked });
     const deleteBeforeReplace = !isChecked || deletesFirst(ctx, olds, news, replaces);

@@ -32,6 +32,7 @@ import { deleteBucket, recoverBucket, type DeleteOutcome } from "../calls";
 import { adviceForMove, claimKeepsBucket } from "../planning/claim-change";
 import { lifecycleOf } from "../lifecycle";
 import { notReplacedError, warnOfUndeletedBucket } from "../checking/lost-record";
+import { isLeftByAdopter, mayBeDeletedByOwner } from "./former-adopters";
 import { isDeclaredAgain, isInUse } from "./other-users";
 import { byOption, dataProtectedMessage } from "../planning/plan-errors";
 import { recordPolicy } from "../checking/recorded-policy";
@@ -67,7 +68,10 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
   maskParameters(ctx, outputs);
   rememberAccount(ctx, outputs);
   const subject = { stored: outputs, bucket: outputs };
-  const inUse = isDeclaredAgain(ctx, outputs, step.history) || (await isInUse(ctx, outputs, bucketId));
+  const inUse =
+    isDeclaredAgain(ctx, outputs, step.history) ||
+    (await isLeftByAdopter(ctx, outputs, step)) ||
+    (await isInUse(ctx, outputs, bucketId));
   const facts = gatherFacts(ctx, subject, { inUse });
   const { reason } = await decideByProgram(ctx, outputs, step, { inUse });
   // Another resource has taken over the bucket and its Kubernetes objects. Unless this entry has an account to revoke,
@@ -255,6 +259,8 @@ async function reportRetained(
   else if (reason === "noRecord") reportNoRecord(ctx, outputs);
   else if (reason === "lostRecord") warnOfUndeletedBucket(ctx, bucketId ?? outputs.name);
   else if (reason !== "inUse" && bucketId !== null && !isLost && !claimKeepsBucket(ctx, outputs)) {
+    // The owner's own delete reports what happens to the data.
+    if (reason === "adopted" && (await mayBeDeletedByOwner(ctx, outputs, bucketId))) return;
     const why = retentionReason(reason, policyInput(outputs));
     ctx.log.info(
       `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +

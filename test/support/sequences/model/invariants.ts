@@ -11,6 +11,7 @@ import {
   logicalName,
   losesFilter,
   namespaceOf,
+  owns,
   type Named,
   type Slot,
   withReverseAliases,
@@ -332,13 +333,25 @@ function asksForDeletion(run: Run, address: Address): boolean {
         : undefined;
       return declared?.policy !== "Retain";
     }
-    // A resource that had adopted the bucket, and that a failed update has given one of its own, no longer uses it.
+    if (losesAdopterWithOwner(run, address, programs)) return false;
+    // A resource that had adopted the bucket, and that an earlier update has given one of its own, no longer uses it.
     const current = stack.state.filter(
       ({ isComplete, outputs }) => isComplete || !outputs["existingBucketId"],
     );
     const users = declarationsFor(address, [stack.program], current);
     return users.every((user) => knownFaults.targetHidesAdopter.explains(run, user));
   });
+}
+
+/** True if the program moves an adopter away from the bucket, and no earlier program has done so and kept the owner. */
+function losesAdopterWithOwner(run: Run, address: Address, programs: readonly Program[]): boolean {
+  const { stack, command } = run;
+  // Both hide the adopter's earlier inputs from the provider.
+  if (command.target !== undefined || command.replace !== undefined) return false;
+  return programs
+    .map((program) => declarationsFor(address, [program], stack.state))
+    .filter((users) => users.some(owns))
+    .every((users) => users.some((user) => !owns(user) && successorOf(run, user) !== undefined));
 }
 
 /**

@@ -146,18 +146,6 @@ export const knownFaults = {
     },
   },
 
-  retryIgnoresFormerAdopter: {
-    entry: "A bucket that a warning calls retained can be deleted with its owner.",
-    sequence: `minio minio
-      staging add slot=a app delete=emptying; staging share slot=c app of=a; staging up
-      staging remove slot=a; staging add slot=c app; staging up-failing-rollout retry`,
-    // Another invariant checks that the owner has asked for the deletion.
-    explains: ({ stack }: Run, address: Address) =>
-      stack.state.some(
-        ({ isComplete, outputs }) => !isComplete && outputs["existingBucketId"] === partsOf(address)[1],
-      ),
-  },
-
   revertOfTakeover: {
     entry: "The revert of a takeover can delete the bucket.",
     sequence: `minio minio

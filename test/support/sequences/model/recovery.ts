@@ -56,7 +56,6 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     // Pods that stopped the first attempt can leave before the retry, which then reaches the deletes.
     const wasHeldUp = first.status === "failed" && first.output.includes("[OldKeyHeld]");
     for (const address of wasHeldUp ? [] : first.before.buckets.keys()) {
-      if (knownFaults.retryIgnoresFormerAdopter.explains(run, address)) continue;
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
     // Pods can leave between the attempts, so `keyInvariants` checks their keys.
