@@ -45,6 +45,8 @@ interface Entry {
   deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
   /** The resource that has asked the driver to create it in this run. */
   createdBy?: DriverResource;
+  /** That create has found an existing bucket, which may be a stranger's. */
+  isDoubted?: boolean;
   /** `diff` planned a replacement. A released bucket is deleted first but retained, so its keys keep working. */
   replacement?: { readonly isReleased: boolean };
   /** The program has declared the bucket of this claim. */
@@ -129,6 +131,11 @@ export class ResourceRecords {
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
     if (existingBucketId === undefined) Object.assign(this.bucketByName(driver, name), { createdBy: bucket });
+  }
+
+  /** Records that a create has returned a bucket which is not known to be the stack's own. */
+  doubtCreate({ driver, name = "" }: BucketIdentity): void {
+    Object.assign(this.bucketByName(driver, name), { isDoubted: true });
   }
 
   of(history: History): ResourceRecord {

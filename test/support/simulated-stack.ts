@@ -1,6 +1,12 @@
 import assert from "node:assert/strict";
 import { borrowCluster } from "./kubernetes/borrowed-cluster";
-import type { Declaration, Executor, Invocation, StackExecutor } from "./sequences/executors/executor";
+import type {
+  Declaration,
+  Executor,
+  Invocation,
+  Result,
+  StackExecutor,
+} from "./sequences/executors/executor";
 import { simulatedExecutor } from "./sequences/executors/simulated";
 import type { TestCluster } from "./sequences/stores/test-cluster";
 import { TestStore, type Backend } from "./sequences/stores/test-store";
@@ -33,7 +39,7 @@ export function useSimulatedStack(backend: Backend) {
 
   const driver = { type: "Driver", name: "driver", args: { command: ["cosi-driver-s3"] } };
   const update =
-    (expected: "succeeded" | "failed") =>
+    (expected: Result["status"]) =>
     async (program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<string> => {
       const variables = { ...store.variables, ...cluster.variables };
       const { status, output } = await stack.run({
@@ -62,5 +68,6 @@ export function useSimulatedStack(backend: Backend) {
     },
     up: update("succeeded"),
     failingUp: update("failed"),
+    killedUp: update("killed"),
   };
 }

@@ -14,6 +14,7 @@ import { errorText } from "../../util/error-text";
 import { identifyBucket } from "../../run/resource-id";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket } from "./account-calls";
+import { afterTakingBucket } from "./checking/confirmation";
 import { requireExisting, takeOwnership } from "./creating/adoption";
 import { createBucket } from "./calls";
 import type { Secrets } from "./target";
@@ -42,7 +43,8 @@ export async function create(
 ): Promise<{ id: string; outs: BucketOutputs }> {
   ctx.records.beginCreate(inputs);
   const known = checked(ctx, inputs);
-  return { id: known.name, outs: outputsOf(known, await provision(ctx, known, { earlierAttempt: false })) };
+  const outs = outputsOf(known, await provision(ctx, known, { earlierAttempt: false }));
+  return { id: known.name, outs: await afterTakingBucket(ctx, outs) };
 }
 
 /** Completes a failed create, or applies in-place changes and restores the Kubernetes objects. */

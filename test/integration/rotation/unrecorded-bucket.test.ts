@@ -7,7 +7,7 @@ import type { Declaration } from "../../support/sequences/executors/executor";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("components whose bucket has lost its record, on MinIO and an API server with a simulated engine [DATA-018]", () => {
-  const { driver, store, cluster, secrets, state, up, failingUp } = useSimulatedStack("minio");
+  const { driver, store, cluster, secrets, state, up, failingUp, killedUp } = useSimulatedStack("minio");
   useLongLivedStatusDrivers();
   const namespace = "staging";
   const confirmed = (bucket = "photos") => ({
@@ -143,6 +143,68 @@ describe("components whose bucket has lost its record, on MinIO and an API serve
     await up(claim(2, expiry), confirmed());
     assert.match((await store().view("photos")).documents.lifecycle ?? "", /<Days>1</);
     assert.equal(await rights("photos"), "read,write");
+  });
+
+  const claimsWithGeneratedName: Record<string, Declaration[]> = {
+    BucketClaim: [
+      { type: "objectstorage.BucketClass", name: "gold", args: { driver } },
+      { type: "objectstorage.BucketAccessClass", name: "keys", args: { driver, authenticationType: "Key" } },
+      {
+        type: "objectstorage.BucketClaim",
+        name: "photos",
+        args: { namespace, bucketClass: { $resource: "gold" }, protocols: ["S3"] },
+      },
+      {
+        type: "objectstorage.BucketAccess",
+        name: "app",
+        args: {
+          namespace,
+          bucketClaim: { $resource: "photos" },
+          bucketAccessClass: { $resource: "keys" },
+          credentialsSecretName: "photos",
+          extraKeys: ["aws-environment"],
+        },
+      },
+    ],
+    ObjectBucketClaim: [
+      { type: "objectbucket.StorageClass", name: "gold", args: { driver } },
+      {
+        type: "objectbucket.ObjectBucketClaim",
+        name: "photos",
+        args: { namespace, storageClass: { $resource: "gold" }, generateBucketName: "photos" },
+      },
+    ],
+  };
+
+  for (const [kind, program] of Object.entries(claimsWithGeneratedName)) {
+    it(`grants no key after --replace of the bucket of a ${kind}, until the bucket is confirmed`, async () => {
+      const replace = { replace: "cosi:Bucket::photos" };
+      await up(program);
+      const [bucket = ""] = await store().buckets();
+      await loseRecord(bucket);
+      const advice = `PULUMI_COSI_ACCEPT_BUCKET=${bucket}`;
+      assertCode(await failingUp(program, replace), "RecordMissing", "is already revoked", advice);
+      for (const repeat of [{}, replace, { ...replace, exportFails: true }])
+        assertCode(await failingUp(program, repeat), "RecordMissing", advice);
+      assert.deepEqual(await store().accounts(), []);
+
+      await up(program, confirmed(bucket));
+      assert.equal(await rights("photos", bucket), "read,write");
+      // The second replacement shows that the first has kept the confirmation.
+      await up(program, replace);
+      await up(program, replace);
+      assert.equal(await rights("photos", bucket), "read,write");
+      await up([]);
+    });
+  }
+
+  it("finishes an interrupted first create whose bucket has lost its record since", async () => {
+    const program = claimsWithGeneratedName["BucketClaim"] ?? [];
+    await killedUp(program, { killAfter: 1 });
+    const [bucket = ""] = await store().buckets();
+    await loseRecord(bucket);
+    await up(program);
+    assert.equal(await rights("photos", bucket), "read,write");
   });
 
   it("retains a Delete bucket of February 2020, and revokes the key that came with it", async () => {

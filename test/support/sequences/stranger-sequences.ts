@@ -122,6 +122,15 @@ export const strangerSequences: Readonly<Record<string, { steps: string; updates
       staging up-replace slot=a`,
     updates: "stops stops",
   },
+  "stop --replace of a retained claim from granting a key for a stranger's bucket": {
+    steps: `staging add-claim slot=a access=rw; staging up; staging admin-recreate slot=a; staging up-replace slot=a`,
+    updates: "stops stops",
+  },
+  "let --replace of a confirmed claim pass, and keep the confirmation": {
+    steps: `staging add-claim slot=a access=ro; staging up; staging admin-overwrite-tags slot=a; staging up-confirming slot=a
+      staging up-replace slot=a; staging toggle-access slot=a role=second mode=rw; staging up`,
+    updates: "passes passes passes",
+  },
   "let --replace of a renamed claim keep the settings of a bucket whose tags were overwritten": {
     steps: `staging add-claim slot=a setting=expire-all delete=emptying unprotected; staging up
       staging admin-overwrite-tags slot=a; staging rename slot=a alias; staging up-replace slot=a`,

@@ -84,8 +84,21 @@ export async function grantingNewAccount<Result>(
       const text = `${cause}, and the new key gets no more rights than the old one. ${confirmationAdvice(bucketId)}`;
       ctx.log.warn("access", inputs.logicalName, withCode("RecordMissing", text));
     }
+    if (decision === "reject" && history.plan?.order === "deleteFirst" && olds?.granted)
+      throw leftWithoutKey(olds, bucketId);
     return decision;
   });
+}
+
+/** Pulumi deletes the accesses of a replaced claim before anything can show which bucket the claim will get. */
+function leftWithoutKey({ logicalName }: CheckedInputs, bucketId: string): CosiError {
+  const outcome =
+    `No access to it was granted. The old key of access ${logicalName} is already revoked, so its workloads have no key ` +
+    "until the replacement is finished";
+  return new CosiError(
+    "RecordMissing",
+    `${unrecordedBucketCause(bucketId, outcome)}. ${confirmationAdvice(bucketId)}`,
+  );
 }
 
 /**

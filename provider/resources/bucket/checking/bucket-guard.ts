@@ -75,7 +75,8 @@ export async function warnIfMissing(ctx: RunContext, olds: BucketOutputs | undef
 export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: BucketInputs): StoreRecord {
   const { store, buckets } = expectation(bucket, undefined);
   // A bucket that this run has created is the stack's own, even if the store does not return its record yet.
-  const isNew = ctx.records.bucketByName(driver, bucket.name).createdBy !== undefined;
+  const { createdBy, isDoubted = false } = ctx.records.bucketByName(driver, bucket.name);
+  const isNew = createdBy !== undefined && !isDoubted;
   const record = {
     store,
     ownership: buckets[0]?.[1],

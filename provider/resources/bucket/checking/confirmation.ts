@@ -1,8 +1,15 @@
 // The user's confirmation that a bucket without its ownership record is the stack's own (DATA-018).
+import { contractTerms } from "../../../contracts/registry";
 import { acceptBucketVariable, storeScope } from "../../../driver/call/store-scope";
 import type { RunContext } from "../../../run/context";
-import { confirms, isUnconfirmed, type StoredBucketFacts } from "../../missing-record/decision";
-import type { BucketOutputs } from "../state";
+import { servesExtension } from "../../driver/capabilities";
+import {
+  confirms,
+  isUnconfirmed,
+  requiresRecord,
+  type StoredBucketFacts,
+} from "../../missing-record/decision";
+import { isOwned, type BucketOutputs } from "../state";
 
 /** True if the user confirms this bucket in the current run. */
 export function isConfirmedNow(bucketId: string | null): boolean {
@@ -26,4 +33,27 @@ export function warnOfNeedlessConfirmation(ctx: RunContext, bucket: BucketOutput
     `Unset ${acceptBucketVariable}, or remove this ID from it. Until then, every preview shows a change, and a later ` +
     "bucket of this name would count as yours.";
   ctx.log.warn("bucket", bucket.bucketId ?? bucket.name, text);
+}
+
+/**
+ * Call after a create. If the driver has rejected it, and the resource has taken the bucket of that name anyway, the bucket
+ * may be a stranger's. It then needs its record for a grant, unless the user has confirmed it. An interrupted first create
+ * passes, because the state has no earlier entry for its bucket.
+ *
+ * @returns The outputs, with the confirmation.
+ */
+export async function afterTakingBucket(ctx: RunContext, bucket: BucketOutputs): Promise<BucketOutputs> {
+  const { driver, name, bucketId } = bucket;
+  const hasRecords = contractTerms(driver).object === "bucket" && servesExtension(ctx, driver);
+  if (storeScope.getStore()?.wasTaken !== true || !hasRecords || !isOwned(bucket)) return bucket;
+  if (isConfirmedNow(bucketId)) return { ...bucket, __isConfirmed: true };
+  const entries = (await ctx.state.read())?.resourcesOfBucket(name, driver.seed) ?? "unknown";
+  if (requiresRecord({ source: "state", entries, hasOwner: false })) {
+    ctx.records.doubtCreate(bucket);
+    return bucket;
+  }
+  const replaced = entries === "unknown" ? undefined : entries.find(isOwned);
+  return replaced === undefined
+    ? bucket
+    : { ...bucket, [replaced["__isCopy"] ? "__isCopy" : "__isConfirmed"]: true };
 }

@@ -124,7 +124,6 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
         const [was, is] = [before.rights.get(key)?.[address] ?? [], rights[address] ?? []];
         if (key.stack === stack.name) {
           if (covers(was, is) || mayUse(run, address)) continue;
-          if (knownFaults.replacedClaimOpensNamesake.explains(run, address)) continue;
           if (!knownFaults.rotationOpensNamesake.explains(run, key, address))
             yield `${key.account} got access to ${address}`;
         } else if (was.join() !== is.join() && !wasLost(address, run)) {

@@ -37,18 +37,6 @@ export const knownFaults = {
     },
   },
 
-  replacedClaimOpensNamesake: {
-    entry: "`--replace` of a claim's retained bucket gives new keys for a bucket that may be someone else's.",
-    sequence: `minio minio
-      staging add-claim slot=a access=rw; staging up; staging admin-recreate slot=a; staging up-replace slot=a`,
-    explains: ({ stack, command }: Run, address: Address) =>
-      stack.namesakes.has(address) &&
-      command.role === undefined &&
-      declarationsFor(address, [stack.program], stack.state).some(
-        ({ slot, isClaim, bucket }) => slot === command.replace && isClaim === true && bucket === undefined,
-      ),
-  },
-
   harmlessSettingReachesNamesake: {
     entry: "A setting that puts no object at risk is written to a bucket that may be someone else's.",
     sequence: `minio minio

@@ -17,7 +17,15 @@ import {
 /** Each yields its violations. */
 export const ownershipInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
   *"a grant that stops for a missing record leaves the access its working key"(run) {
-    const { stack, result, before, after, keyLocations } = run;
+    const { stack, command, result, before, after, keyLocations } = run;
+    // `--replace` of a claim's bucket asks Pulumi to revoke the keys first. The error has to say that.
+    const replacesClaim =
+      command.role === undefined && bucketIn(stack.program, command.replace)?.isClaim === true;
+    if (
+      replacesClaim &&
+      /\[RecordMissing\] .*The old key of access \S+ is already revoked/.test(result.output)
+    )
+      return;
     const [, name] =
       /error: .*\[RecordMissing\] Bucket (\S+) .*(?:was granted|would gain)/.exec(result.output) ?? [];
     const opens = ({ rights }: Observation, key: Key) =>
