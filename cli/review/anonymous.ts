@@ -29,10 +29,10 @@ export function moreAnonymousAccess(
   steps: readonly PlannedStep[],
 ): MoreAnonymousAccess | undefined {
   const { type, op, before, after } = step;
-  if (after === undefined || !(sendsCreate(step) || appliesSettings(step))) return undefined;
+  if (after === undefined || !(sendsCreate(step, steps) || appliesSettings(step))) return undefined;
   const isNew = op === "create" || before === undefined || isFailedCreate(before);
   const olds = isNew ? {} : effective(knownProperties(before));
-  const news = sendsCreate(step)
+  const news = sendsCreate(step, steps)
     ? effective(withParametersOfClaim(after, steps))
     : { settings: after.inputs["settings"] };
   const next = accessBy(type, news);
@@ -63,7 +63,7 @@ export function anonymousRights(type: string, { inputs }: PlannedState): string 
 }
 
 /** True if the step sends a create request with the new inputs. */
-export function sendsCreate(step: PlannedStep): boolean {
+export function sendsCreate(step: PlannedStep, steps: readonly PlannedStep[]): boolean {
   const { type, op, before, after } = step;
   const isCreate = op === "create" || op === "replace";
   // An object that offers an existing bucket carries its own anonymous mode.
@@ -71,7 +71,7 @@ export function sendsCreate(step: PlannedStep): boolean {
   const existing = after?.inputs["existingBucketId"] ?? undefined;
   // Nothing is sent for an existing bucket, but an unknown ID may turn out to be absent.
   if (!isData(step) || (existing !== undefined && !isUnknown(existing))) return false;
-  return isCreate || (op === "update" && (isFailedCreate(before) || isResent(before, after)));
+  return isCreate || (op === "update" && (isFailedCreate(before) || isResent(step, steps)));
 }
 
 /** True after a failed create, which the next update repeats with the current inputs. */
@@ -80,12 +80,24 @@ export function isFailedCreate(before: PlannedState | undefined): boolean {
   return bucketId === null || deploymentId === null;
 }
 
-function isResent(before: PlannedState | undefined, after: PlannedState | undefined): boolean {
+function isResent({ before, after }: PlannedStep, steps: readonly PlannedStep[]): boolean {
   const change = after?.inputs["parametersChange"];
-  if (before === undefined || after === undefined || (change !== "resend" && !isHidden(change))) return false;
+  if (before === undefined || after === undefined || change === undefined) return false;
   const { parameters, parametersUnsettled } = knownProperties(before);
   const [previous, next] = [parameters ?? {}, after.inputs["parameters"] ?? {}];
-  return parametersUnsettled === true || containsHidden([previous, next]) || !sameValue(previous, next);
+  if (parametersUnsettled === true) return true;
+  if (!containsHidden([previous, next])) return !sameValue(previous, next);
+  // With `refuse`, only a change of the claim's `additionalConfig` is sent.
+  return change !== "refuse" || claimOf(after, steps)?.op === "update";
+}
+
+/** The step of the claim that a bucket belongs to. */
+export function claimOf({ links }: PlannedState, steps: readonly PlannedStep[]): PlannedStep | undefined {
+  if (links.parent === undefined) return undefined;
+  return steps.find(
+    ({ type, after }) =>
+      resourceTypes.get(type)?.writesObject === true && after?.links.parent === links.parent,
+  );
 }
 
 /** `settings.policy` overrides the policy in the parameters. */
@@ -129,12 +141,9 @@ function hiddenIn(fields: Fields, properties: Properties): string[] {
 }
 
 /** If a bucket's parameters are unknown, derives them from its ObjectBucketClaim and StorageClass. */
-function withParametersOfClaim({ inputs, links }: PlannedState, steps: readonly PlannedStep[]): Properties {
-  if (!isUnknown(inputs["parameters"]) || links.parent === undefined) return inputs;
-  const claim = steps.find(
-    ({ type, after }) =>
-      resourceTypes.get(type)?.writesObject === true && after?.links.parent === links.parent,
-  );
+function withParametersOfClaim(bucket: PlannedState, steps: readonly PlannedStep[]): Properties {
+  const { inputs } = bucket;
+  const claim = isUnknown(inputs["parameters"]) ? claimOf(bucket, steps) : undefined;
   if (claim?.after === undefined) return inputs;
   const { storageClass, additionalConfig } = claim.after.inputs;
   const ofClass = isRecord(storageClass) ? storageClass["parameters"] : undefined;

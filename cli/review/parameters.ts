@@ -1,14 +1,15 @@
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
 import { depthProblem } from "../../provider/util/json-text";
-import { isRecord } from "../../provider/util/values";
+import { split } from "../../provider/util/select";
+import { isRecord, readRecord } from "../../provider/util/values";
 import { InputError } from "../input";
-import { isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
+import { claimOf, isFailedCreate, moreAnonymousAccess, sendsCreate } from "./anonymous";
 import { soonerInDocument } from "./expiry";
 import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
-import type { PlannedStep } from "./preview";
+import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, subjectOf } from "./resources";
-import { isHidden, isUnknown, knownProperties } from "./values";
+import { hiddenOrValue, isHidden, isUnknown, knownProperties } from "./values";
 
 /** A parameter that can delete data or widen access when it is applied to an existing bucket. */
 interface RiskyParameter {
@@ -50,18 +51,51 @@ const riskyParameters: readonly RiskyParameter[] = [
 /** Reports parameters resent by `parametersChange` or `configChange`. Hidden values count as the worst case. */
 export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
   const previousOwners = findPreviousOwners(steps);
-  return steps.filter(sendsCreate).flatMap((step) => {
-    // A renamed resource sends its parameters to the bucket of the old one.
-    const { before } = step.op === "create" ? (previousOwners(step)[0] ?? step) : step;
-    if (step.op === "replace" || before === undefined || isFailedCreate(before)) return [];
-    const isOpened = moreAnonymousAccess(step, steps) !== undefined;
-    const object = dataId({ before, name: step.name });
-    return parameterEffects(`bucket ${object}`, { ...step, before }, isOpened).map((effect) => ({
-      ...effect,
-      ...subjectOf(step, before),
-      object,
-    }));
-  });
+  return steps
+    .filter((step) => sendsCreate(step, steps))
+    .flatMap((step) => {
+      // A renamed resource sends its parameters to the bucket of the old one.
+      const { before } = step.op === "create" ? (previousOwners(step)[0] ?? step) : step;
+      if (step.op === "replace" || before === undefined || isFailedCreate(before)) return [];
+      const isOpened = moreAnonymousAccess(step, steps) !== undefined;
+      const object = dataId({ before, name: step.name });
+      return parameterEffects(
+        `bucket ${object}`,
+        withConfigOfClaim({ ...step, before }, steps),
+        isOpened,
+      ).map((effect) => ({
+        ...effect,
+        ...subjectOf(step, before),
+        object,
+      }));
+    });
+}
+
+/** A class that is only in the cluster hides a bucket's new parameters. The claim still shows the keys that it changes. */
+function withConfigOfClaim(step: PlannedStep, steps: readonly PlannedStep[]): PlannedStep {
+  const { op, before, after } = step;
+  if (
+    op !== "update" ||
+    before === undefined ||
+    after === undefined ||
+    !isUnknown(after.inputs["parameters"])
+  )
+    return step;
+  const claim = claimOf(after, steps);
+  if (claim?.op !== "update" || claim.before === undefined || claim.after === undefined) return step;
+  const ofClass = readRecord(hiddenOrValue(knownProperties(claim.before), "storageClass.parameters"));
+  const withConfig = (bucket: PlannedState, { inputs }: PlannedState): PlannedState => {
+    const config = inputs["additionalConfig"] ?? {};
+    // OBC-061: the class takes precedence.
+    const parameters =
+      isRecord(config) && !isHidden(config) ? split(config, (key) => key in ofClass)[1] : config;
+    return {
+      ...bucket,
+      inputs: { ...bucket.inputs, parameters },
+      outputs: { ...bucket.outputs, parameters },
+    };
+  };
+  return { ...step, before: withConfig(before, claim.before), after: withConfig(after, claim.after) };
 }
 
 /**

@@ -107,10 +107,11 @@ export interface ObjectBucketClaimArgs
   allowedAdditionalConfig?: readonly string[];
   /**
    * How a change of `additionalConfig` is applied, since COSI has no update call. `replace` creates a new bucket.
-   * `resend` repeats the create call, for drivers that support this, such as `cosi-driver-s3`. `resend` is not
-   * allowed with the contract `cosi-2020-02`, where it would issue new keys. Not allowed with `adopt`.
+   * `resend` repeats the create call, for drivers that support this. `cosi-driver-s3` then turns off the setting of a
+   * removed key; with another driver, the removal is rejected. `resend` is not allowed with the contract `cosi-2020-02`,
+   * where it would issue new keys. Not allowed with `adopt`.
    *
-   * @default a change is rejected
+   * @default `resend` for the bucket settings of `cosi-driver-s3`; any other change is rejected
    */
   configChange?: "replace" | "resend";
   /**

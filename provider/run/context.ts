@@ -71,6 +71,8 @@ export class RunContext {
   readonly accesses = new AccessRecords(this.steps, this.state);
   readonly restarts = new Restarts();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
+  /** For each ObjectBucketClaim that is not replaced, by its bucket's name: how the update changes the bucket's parameters. */
+  readonly claimParameters = new Map<string, (stored: Record<string, string>) => Record<string, string>>();
   /** The controller check by `<apiVersion>/<namespace>`. `null` means `allowController`. */
   readonly controllerChecks = new Map<string, string | null>();
   /**

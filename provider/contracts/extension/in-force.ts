@@ -1,4 +1,4 @@
-import { isRecord, readRecord } from "../../util/values";
+import { readRecord } from "../../util/values";
 import { hasEffect, settingFields } from "./fields";
 import { settingTable } from "./setting-table";
 
@@ -29,13 +29,6 @@ export function settingsInForce(settings: unknown, parameters: unknown): Lasting
       return isOverridden ? [] : [{ field: parameter, path: `parameters.${parameter}` }];
     }),
   ];
-}
-
-/** The keys of a map of parameters that had a value and are now absent. An unknown map has none. */
-export function removedKeys(olds: unknown, news: unknown): string[] {
-  const after = news ?? {};
-  if (!isRecord(olds) || !isRecord(after)) return [];
-  return Object.keys(olds).filter((key) => olds[key] !== "" && !Object.hasOwn(after, key));
 }
 
 /** Says what stays in force in a released bucket, and how to remove it (DATA-013). */

@@ -142,12 +142,6 @@ function normalizeEntry(key: string, value: unknown): unknown {
   return normalized === undefined ? value : [normalized];
 }
 
-/** How to turn off the setting of a key that was removed. Only for Rook's keys is an empty string known to do that. */
-export function adviceToTurnOff(key: string): string {
-  const value = known.has(key) ? '""' : "the value that your driver documents for that";
-  return `To turn it off, set the key ${JSON.stringify(key)} of additionalConfig to ${value} and run pulumi up`;
-}
-
 /** The parameters of a claim's create and grant. The class takes precedence. */
 export function createParameters(
   parameters: StringMap,

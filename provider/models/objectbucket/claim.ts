@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
-import { removedKeys } from "../../contracts/extension/in-force";
+import { bundledDriverName } from "../../contracts/driver-name";
+import { changesOnlySettings } from "../../contracts/s3-parameters/changes";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { createVerified } from "../../kubernetes/finalizers";
@@ -23,10 +24,10 @@ import { DynamicResource } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { errorText } from "../../util/error-text";
-import { CosiError, withCode } from "../../util/errors";
+import { CosiError } from "../../util/errors";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
-import { adviceToTurnOff, sameConfig } from "./additional-config";
+import { createParameters, sameConfig } from "./additional-config";
 import {
   rejectAdoptChange,
   rejectAdoptedReplacement,
@@ -172,7 +173,7 @@ export function createProvider(ctx: RunContext) {
       }
       if (configChanged(olds, news) && replaces.length === 0) {
         if (news.configChange === "replace" && !news.adopt) replaces.push("additionalConfig");
-        else if (news.configChange !== "resend" || known.isExisting || news.takesBucket)
+        else if (!isResent(ctx, olds, news) || known.isExisting || news.takesBucket)
           throw new CosiError(
             "ClaimImmutable",
             configChangeMessage(news, known.isExisting || news.takesBucket),
@@ -185,7 +186,7 @@ export function createProvider(ctx: RunContext) {
             rulesOfParameters(news.additionalConfig),
           );
       }
-      if (replaces.length === 0 && news.configChange === "resend") warnOfRemovedKeys(ctx, olds, news);
+      if (replaces.length === 0 && !known.isExisting) predictParameters(ctx, known.bucket, olds, news);
       const change = { inputs: replaces, keepsBucket: asksForSameBucket(known, olds, news) };
       ctx.records.planClaimChange(objectBucketClaimKind.kind, olds, change);
       const compared = [
@@ -446,18 +447,34 @@ function configChanged(olds: ClaimOutputs, news: ClaimInputs): boolean {
   return !containsUnknown(news.additionalConfig) && !sameConfig(olds.additionalConfig, news.additionalConfig);
 }
 
-/** Unlike Rook, a repeated create leaves the setting of an absent key unchanged. */
-function warnOfRemovedKeys(ctx: RunContext, olds: ClaimOutputs, news: ClaimInputs): void {
-  for (const key of removedKeys(olds.additionalConfig, news.additionalConfig)) {
-    // The class still sends such a key.
-    if (olds.storageClass?.parameters[key] !== undefined) continue;
-    const text = `the key ${JSON.stringify(key)} was removed from additionalConfig, but the store keeps its setting.`;
-    ctx.log.warn(
-      objectBucketClaimKind.kind,
-      pathOf(olds),
-      withCode("SettingKept", `${text} ${adviceToTurnOff(key)}.`),
-    );
-  }
+/** OBC-076: true if a changed `additionalConfig` repeats the create call. The bundled driver's settings do by default. */
+function isResent(ctx: RunContext, olds: ClaimOutputs, news: ClaimInputs): boolean {
+  if (news.configChange === "resend") return true;
+  // The name is unknown while its Driver changes. The update then calls `diff` again.
+  const isBundled = [olds, news].some(
+    ({ driverName }) =>
+      driverName === bundledDriverName ||
+      isUnknown(driverName) ||
+      ctx.drivers.named(driverName)?.s3 !== undefined,
+  );
+  return isBundled && changesOnlySettings(olds.additionalConfig ?? {}, news.additionalConfig ?? {});
+}
+
+/** Lets the `diff` of the claim's bucket judge the new `additionalConfig` in a preview that lacks the class's parameters. */
+function predictParameters(ctx: RunContext, bucket: string, olds: ClaimOutputs, news: ClaimInputs): void {
+  const { storageClass, additionalConfig } = olds;
+  if (
+    !storageClass ||
+    !configChanged(olds, news) ||
+    containsUnknown([news.storageClassName, news.bucketName])
+  )
+    return;
+  ctx.claimParameters.set(bucket, (stored) => ({
+    ...Object.fromEntries(
+      Object.entries(stored).filter(([key]) => !Object.hasOwn(additionalConfig ?? {}, key)),
+    ),
+    ...createParameters(storageClass.parameters, news.additionalConfig),
+  }));
 }
 
 /** OBC-076: COSI cannot update a bucket, so a changed `additionalConfig` needs the user's decision. */

@@ -19,6 +19,8 @@ import { requireExisting, takeOwnership } from "./creating/adoption";
 import { createBucket } from "./calls";
 import type { Secrets } from "./target";
 import { parametersChanged } from "../shared-plan";
+import { isBundledS3Driver } from "../driver/capabilities";
+import { unsettled, withRemovedSettings } from "./settings/resent-parameters";
 import { warnOfSharedId } from "./planning/retention";
 import {
   checked,
@@ -80,7 +82,8 @@ export async function update(
     if (olds.notReady === true) await waitUntilReady(ctx, kept, created);
     await updateObjects(ctx, kept, created, "restore", lifecycleOf(ctx, known, { overwritesPolicy }));
   } catch (error) {
-    throw olds.parametersUnsettled === true ? withProperties(error, markUnconfirmed) : error;
+    if (olds.parametersUnsettled !== true) throw error;
+    throw withProperties(error, (properties) => ({ ...properties, ...unsettled(olds) }));
   }
   if (isResent) await resend(ctx, known, olds, created);
   return { outs: outputsOf(known, created) };
@@ -97,10 +100,6 @@ function withParametersOf(
   return { ...inputs, parameters, ...(secretParameters === true ? { secretParameters } : {}) };
 }
 
-function markUnconfirmed(properties: Readonly<Record<string, unknown>>): Readonly<Record<string, unknown>> {
-  return { ...properties, parametersUnsettled: true };
-}
-
 /** Sends changed parameters by repeating the create call, because COSI has no call that updates a bucket. */
 async function resend(
   ctx: RunContext,
@@ -112,10 +111,17 @@ async function resend(
   if (existingBucketId !== undefined) return;
   let returnedId: string;
   try {
-    returnedId = (await createBucket(ctx, inputs)).bucketId;
+    const send = () => createBucket(ctx, withRemovedSettings(ctx, olds, inputs));
+    returnedId = (await ctx.settingWriters.lock.run(bucketId, send)).bucketId;
   } catch (error) {
     const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
-    const outputs = markUnconfirmed({ ...outputsOf(withParametersOf(olds, inputs), olds) });
+    // A driver that rejects the bucket's name has applied nothing. It would reject the stored parameters too, so a revert
+    // must not send them.
+    const isUnchanged = isAlreadyExists(error) && isBundledS3Driver(inputs.driver);
+    const outputs = {
+      ...outputsOf(withParametersOf(olds, inputs), olds),
+      ...(isUnchanged ? olds.parametersUnsettled && unsettled(olds) : unsettled(olds, inputs.parameters)),
+    };
     await lifecycleOf(ctx, inputs)?.updateFailed(ctx.log.secrets.apply(errorText(error)));
     throw new FailedResourceError(`${errorText(error)} ${text}`, name, outputs, { cause: error });
   }

@@ -31,7 +31,10 @@ import type { History, Options } from "../../run/steps";
 
 export type { DeletionPolicy };
 
-/** How a claim handles changed parameters: it repeats the create call or rejects the change. */
+/**
+ * How a claim handles changed parameters: it repeats the create call or rejects the change. `refuse` is the default, and
+ * still repeats the call for the settings of the bundled driver.
+ */
 export type ParametersChange = "resend" | "refuse";
 
 export const deletionPolicies: readonly string[] = ["Retain", "Delete"] satisfies DeletionPolicy[];
@@ -113,6 +116,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   objectsUnreachable?: boolean;
   /** New parameters were sent, and the outcome is unknown. */
   parametersUnsettled?: boolean;
+  /** Beside `parametersUnsettled`: the keys of the settings that were sent. */
+  __unsettledKeys?: string[];
   /** The create succeeded, but the driver has not reported the resource as ready. The next update polls again. */
   notReady?: boolean;
   /** A refresh found that the store no longer has the bucket. An update also sets it after a move to another store. */

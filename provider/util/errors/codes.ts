@@ -111,7 +111,7 @@ interface BucketCodes {
   BucketNotFound: never;
   /** `takeOwnershipFrom` does not name the bucket's owner, or the driver cannot transfer buckets. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
-  /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. */
+  /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. With a vendor's driver, [a key cannot simply be removed](object-bucket-claims.md#quotas-and-other-settings). */
   ImmutableParameters: never;
   /** The driver reported success, but its response is unusable. The bucket may exist. Fix the driver and run `pulumi up` again. */
   InvalidCreateResponse: never;
@@ -239,8 +239,6 @@ interface ClaimCodes {
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */
   ClaimImmutable: never;
-  /** A warning: a key was removed from a claim's `additionalConfig`, but the store keeps its setting. To [turn the setting off](object-bucket-claims.md#quotas-and-other-settings), set the key to `""`. */
-  SettingKept: never;
 }
 
 /** Controller mode and classes by name */

@@ -4,19 +4,17 @@ import { findingsOf, languages, step, unknownText } from "./steps";
 const bucketLifecycle = JSON.stringify({
   Rules: [{ Status: "Enabled", Filter: {}, Expiration: { Days: 7 } }],
 });
+const policy = (Effect: string) => ({
+  bucketPolicy: JSON.stringify({
+    Statement: [{ Effect, Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::shop-logs/*" }],
+  }),
+});
 const parent = "urn:pulumi:prod::shop::cosi:objectbucket:ObjectBucketClaim::logs";
 
-describe("the review of a key that leaves additionalConfig [OBC-076]", () => {
-  const bucket = (before: unknown, after: unknown, more = {}) => {
-    const inputs = (parameters: unknown) => ({ name: "shop-logs", parameters, parametersChange: "resend" });
-    return step(
-      "update",
-      languages.TypeScript("Bucket"),
-      "logs",
-      inputs(before),
-      { ...inputs(after), ...more },
-      { parent },
-    );
+describe("the review of a change of additionalConfig without configChange [OBC-076]", () => {
+  const bucket = (before: unknown, after: unknown) => {
+    const inputs = (parameters: unknown) => ({ name: "shop-logs", parameters, parametersChange: "refuse" });
+    return step("update", languages.TypeScript("Bucket"), "logs", inputs(before), inputs(after), { parent });
   };
   const claim = (before: unknown, after: unknown, parameters = {}) =>
     step(
@@ -27,42 +25,37 @@ describe("the review of a key that leaves additionalConfig [OBC-076]", () => {
       { additionalConfig: after },
       { parent, outputs: { storageClass: { parameters } } },
     );
-  const orphaned = (...steps: object[]) =>
-    findingsOf(...steps).filter(({ category }) => category === "orphaned-data");
-  const expiring = { bucketLifecycle };
+  const categories = (...steps: object[]) => [
+    ...new Set(findingsOf(...steps).map(({ category }) => category)),
+  ];
+  const [expiring, denying] = [{ bucketLifecycle }, policy("Deny")];
 
-  it("reports an expiry and a policy that stay in force, but no quota", () => {
-    const [finding, ...others] = orphaned(bucket({ ...expiring, bucketPolicy: "{}", maxSize: "2G" }, {}));
-    assert.deepEqual(
-      [finding?.object, finding?.why, others],
-      ["shop-logs", "bucketLifecycle, bucketPolicy removed from additionalConfig", []],
-    );
-    assert.match(
-      finding?.what ?? "",
-      /keeps additionalConfig.bucketLifecycle, .* keep deleting objects.* set its key to ""/,
-    );
-    assert.deepEqual(orphaned(bucket({ maxSize: "2G", bucketMaxObjects: "9" }, {})), []);
+  it("reports the removal of a Deny as wider access, also if the class is only in the cluster", () => {
+    assert.deepEqual(categories(bucket(denying, {})), ["access-widening"]);
+    assert.deepEqual(categories(claim(denying, undefined), bucket(denying, unknownText)), [
+      "access-widening",
+    ]);
   });
 
-  it("reads the claim if the bucket's parameters are unknown or secret", () => {
-    assert.equal(orphaned(claim(expiring, undefined), bucket(expiring, unknownText)).length, 1);
-    assert.equal(
-      orphaned(claim({ bucketLifecycle: "[secret]" }, {}), bucket("[secret]", "[secret]")).length,
-      1,
-    );
+  it("reports a new expiry, also if the class is only in the cluster", () => {
+    assert.deepEqual(categories(bucket({}, expiring)), ["data-loss"]);
+    assert.deepEqual(categories(claim({}, expiring), bucket({}, unknownText)), ["data-loss"]);
   });
 
-  it("passes a key that is emptied, was empty, may still be there, or has moved", () => {
+  it("assumes the worst of secret parameters only if the claim changes", () => {
+    const hidden = bucket("[secret]", "[secret]");
+    assert.ok(categories(claim("[secret]", "[secret]"), hidden).includes("data-loss"));
+    assert.deepEqual(categories(hidden), []);
+  });
+
+  it("passes the removal of an expiry, a quota and a public policy, and of a Deny that the class keeps", () => {
+    const all = { ...expiring, ...policy("Allow"), maxSize: "2G" };
     for (const steps of [
-      [bucket(expiring, { bucketLifecycle: "" })],
-      [bucket({ bucketLifecycle: "" }, {})],
-      [bucket(expiring, { bucketLifecycle: unknownText })],
-      [claim(expiring, unknownText), bucket(expiring, unknownText)],
-      [claim(expiring, expiring), bucket(expiring, unknownText)],
-      [claim(expiring, {}, expiring), bucket(expiring, unknownText)],
-      [claim({}, {}, "[secret]"), bucket(expiring, unknownText)],
-      [bucket(expiring, {}, { settings: { lifecycleRules: [] } })],
+      [bucket(all, {})],
+      [claim(all, {}), bucket(all, unknownText)],
+      [claim(denying, denying), bucket(denying, unknownText)],
+      [claim(denying, {}, denying), bucket(denying, unknownText)],
     ])
-      assert.deepEqual(orphaned(...steps), [], JSON.stringify(steps));
+      assert.deepEqual(categories(...steps), [], JSON.stringify(steps));
   });
 });

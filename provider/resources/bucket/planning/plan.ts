@@ -30,8 +30,9 @@ import {
 } from "../../shared-plan";
 import { isMoveAccepted } from "../../store/store-match";
 import { recordFormerAdoptions } from "../removing/former-adopters";
+import { requireResendable } from "../settings/resent-parameters";
 import { computeBucketName } from "./naming";
-import { adoptedMessage, parametersMessage } from "./plan-errors";
+import { adoptedMessage } from "./plan-errors";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
 import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
 import {
@@ -342,7 +343,9 @@ export function diff(
     return { changes: true, replaces, deleteBeforeReplace };
   }
   if (news.objects === undefined) warnIfIdentityUnknown(ctx, olds, news);
-  rejectImpossibleUpdate(olds, news);
+  if (olds.adopted && news.deletionPolicy === "Delete")
+    throw new CosiError("AdoptedBucket", adoptedMessage(olds));
+  requireResendable(ctx, olds, news);
   if (isChecked) recordKept(ctx, olds, news);
   // `onDelete` is unknown here if a resource named in the bucket's `replaceWith` option is being replaced. The engine
   // will then delete the bucket, so that is validated as a replacement. See `replaceWithInput`.
@@ -355,13 +358,6 @@ export function diff(
   const mayResume = !changes || !deletesData(storedFacts(olds));
   if (isChecked) ctx.records.plan(ctx.records.of(history), { mayResume });
   return { changes, replaces: [] };
-}
-
-function rejectImpossibleUpdate(olds: BucketOutputs, news: BucketInputs): void {
-  if (olds.adopted && news.deletionPolicy === "Delete")
-    throw new CosiError("AdoptedBucket", adoptedMessage(olds));
-  if (fixedParametersChanged(olds, news) && (news.parametersChange !== "resend" || olds.adopted))
-    throw new CosiError("ImmutableParameters", parametersMessage(olds));
 }
 
 /**

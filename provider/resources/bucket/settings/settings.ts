@@ -23,7 +23,7 @@ import { errorText } from "../../../util/error-text";
 import { CosiError } from "../../../util/errors";
 import { describeResource, identifyBucket } from "../../../run/resource-id";
 import { containsUnknown, isUnknown, sameValue } from "../../../util/values";
-import { recordedUnsupported, requireCapabilities } from "../../driver/capabilities";
+import { isBundledS3Driver, recordedUnsupported, requireCapabilities } from "../../driver/capabilities";
 import { connect } from "../../driver/driver-reference";
 import { refreshLimitSeconds } from "../../store/store-presence";
 import { storeScope } from "../../../driver/call/store-scope";
@@ -113,7 +113,8 @@ export async function updateWithSettings(
   const hasSettings = managedFields(olds).length + declaredFields(news.settings).length > 0;
   // Verify that the bucket exists: `readStored` throws `BucketMissing` otherwise. Resending parameters repeats the
   // create call, which would silently recreate a deleted bucket.
-  if (olds.bucketMissing === true || (resends && hasSettings)) await readStored(ctx, inputs, olds, []);
+  const canBeAsked = hasSettings || isBundledS3Driver(inputs.driver);
+  if (olds.bucketMissing === true || (resends && canBeAsked)) await readStored(ctx, inputs, olds, []);
   if (olds.bucketMissing === true && isOwned(olds)) await warnOfUndeclaredSettings(ctx, inputs, olds);
   if (removesObjectLock(ctx, olds, news) && (await readStored(ctx, inputs, olds, ["objectLock"]))?.objectLock)
     throw irreversibleLock(olds);

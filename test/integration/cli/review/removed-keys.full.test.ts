@@ -1,21 +1,24 @@
 import assert from "node:assert/strict";
 import type { Review } from "../../../../cli/review/review";
+import { bundledDriverName } from "../../../../provider/contracts/driver-name";
 import { reviewOf } from "../../../support/cli/review";
 import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
 
-const bucketLifecycle = JSON.stringify({
-  Rules: [{ ID: "old", Status: "Enabled", Filter: {}, Expiration: { Days: 7 } }],
+const bucketPolicy = JSON.stringify({
+  Version: "2012-10-17",
+  Statement: [
+    { Effect: "Deny", Principal: "*", Action: "s3:DeleteObject", Resource: "arn:aws:s3:::${bucket}/*" },
+  ],
 });
 
-const program = (withExpiry: boolean) => `
-const [name, allowedAdditionalConfig] = ["gold-" + namespace, ["bucketLifecycle"]];
+const program = (withPolicy: boolean) => `
+const [name, allowedAdditionalConfig] = ["gold-" + namespace, ["bucketPolicy"]];
 const storageClass = new objectbucket.StorageClass("gold", { driver, name, allowedAdditionalConfig });
-const expiry: Record<string, string> = ${JSON.stringify(withExpiry ? { bucketLifecycle } : {})};
+const additionalConfig: Record<string, string> = ${JSON.stringify(withPolicy ? { bucketPolicy } : {})};
 const claim = (name: string, args: object) =>
-  new objectbucket.ObjectBucketClaim(name, { namespace, bucketName: name, configChange: "resend", ...args }, { dependsOn: storageClass });
-claim("declared", { storageClass, additionalConfig: expiry });
-claim("by-name", { driver, storageClassName: name, allowedAdditionalConfig, additionalConfig: expiry });
-claim("emptied", { storageClass, additionalConfig: { bucketLifecycle: "", ...expiry } });
+  new objectbucket.ObjectBucketClaim(name, { namespace, bucketName: name, additionalConfig, ...args }, { dependsOn: storageClass });
+claim("declared", { storageClass });
+claim("by-name", { driver, storageClassName: name, allowedAdditionalConfig });
 `;
 
 describe("a key that leaves additionalConfig, with the Pulumi CLI", function () {
@@ -23,22 +26,20 @@ describe("a key that leaves additionalConfig, with the Pulumi CLI", function () 
   let workflow: ClaimWorkflow;
 
   before(async () => {
-    workflow = await ClaimWorkflow.start();
+    // The preview makes no call, so a fake with the name of the bundled driver is enough.
+    workflow = await ClaimWorkflow.start(undefined, bundledDriverName);
   });
   after(() => workflow.stop());
 
-  it("is named by the preview and by its review [OBC-076]", async () => {
+  it("is reported as wider access if it had a Deny [OBC-076]", async () => {
     const stack = await workflow.stack(workflow.programHead() + program(true));
     await stack.succeed(["up", "--yes", "--skip-preview"]);
     stack.write(workflow.programHead() + program(false));
     const preview = await stack.succeed(["preview", "--json"]);
-    const warned = [...preview.matchAll(/\/([\w-]+): \[SettingKept\]/g)].map(([, claim]) => claim);
     const { findings } = JSON.parse((await reviewOf(["-", "--json"], preview)).out) as Review;
-    assert.deepEqual(warned.sort(), ["by-name", "declared"]);
-    const ofData = findings.filter(({ category }) => ["orphaned-data", "data-loss"].includes(category));
-    assert.deepEqual(ofData.map(({ category, object }) => `${category} ${object}`).sort(), [
-      "orphaned-data by-name",
-      "orphaned-data declared",
+    assert.deepEqual(findings.map(({ category, object }) => `${category} ${object}`).sort(), [
+      "access-widening by-name",
+      "access-widening declared",
     ]);
   });
 });

@@ -11,7 +11,7 @@ const bucketPolicy = JSON.stringify({
   Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::photos/*" }],
 });
 
-describe("the advice for an ObjectBucketClaim at a real store, with a simulated engine", function () {
+describe("an ObjectBucketClaim at a real store, with a simulated engine", function () {
   this.timeout(180_000);
   const stack = useSimulatedStack("minio");
   const { driver } = stack;
@@ -29,11 +29,7 @@ describe("the advice for an ObjectBucketClaim at a real store, with a simulated 
       args: { namespace: "staging", storageClass: { $resource: "gold" }, bucketName: "photos", ...args },
     },
   ];
-  const configured = (additionalConfig?: object, ofClass?: object) =>
-    program({ additionalConfig, configChange: "resend" }, ofClass);
-  const warnedKeys = (output: string) => [
-    ...new Set([...output.matchAll(/\[SettingKept\] the key "(\w+)"/g)].map(([, key]) => key)),
-  ];
+  const configured = (additionalConfig?: object, ofClass?: object) => program({ additionalConfig }, ofClass);
   const documents = async () => (await stack.store().view("photos")).documents;
   /** True if the claim's key can write more than 1 KiB. */
   async function acceptsLargeObject(): Promise<boolean> {
@@ -49,36 +45,30 @@ describe("the advice for an ObjectBucketClaim at a real store, with a simulated 
     await stack.up([], { command: "destroy" });
   });
 
-  it("names each removed key of additionalConfig, whose setting stays until the key is empty [OBC-076]", async () => {
+  it("turns off the setting of each key that is removed from additionalConfig, and keeps the key [OBC-076]", async () => {
     await stack.up(configured({ maxSize: "1Ki", bucketLifecycle, bucketPolicy }));
-    const before = await documents();
-    const output = await stack.up(configured());
-    assert.deepEqual(warnedKeys(output).sort(), ["bucketLifecycle", "bucketPolicy", "maxSize"]);
-    assertCode(
-      output,
-      "SettingKept",
-      'set the key "bucketLifecycle" of additionalConfig to "" and run pulumi up',
-    );
-    assert.deepEqual(await documents(), before);
-    assert.match(before.lifecycle ?? "", /<Days>7</);
+    const secrets = await stack.secrets();
+    assert.match((await documents()).lifecycle ?? "", /<Days>7</);
     assert.equal(await acceptsLargeObject(), false);
 
-    assert.deepEqual(
-      warnedKeys(await stack.up(configured({ maxSize: "", bucketLifecycle: "", bucketPolicy: "" }))),
-      [],
-    );
-    assert.deepEqual(warnedKeys(await stack.up(configured({}))), []);
+    assert.doesNotMatch(await stack.up(configured()), /warning/);
     const { lifecycle, policy } = await documents();
     assert.deepEqual([lifecycle, policy, await acceptsLargeObject()], [undefined, undefined, true]);
+    assert.deepEqual(await stack.secrets(), secrets);
+    // The fault would fail the first create, update or delete.
+    await stack.up(configured(), { stepFault: { at: 1 } });
   });
 
-  it("names a removed key beside a secret value, but none that the class also sets", async () => {
-    const ofClass = { parameters: { maxSize: "1Gi" } };
-    await stack.up(
-      configured({ maxSize: "1Gi", bucketLifecycle, bucketPolicy: { $secret: bucketPolicy } }, ofClass),
+  it("keeps the setting of a removed key that the class also sets, beside a secret value [OBC-076]", async () => {
+    const ofClass = { parameters: { maxSize: "1Ki" } };
+    const secret = { bucketPolicy: { $secret: bucketPolicy } };
+    await stack.up(configured({ maxSize: "1Ki", bucketLifecycle, ...secret }, ofClass));
+    await stack.up(configured(secret, ofClass));
+    const { lifecycle, policy = "" } = await documents();
+    assert.deepEqual(
+      [lifecycle, policy.includes("GetObject"), await acceptsLargeObject()],
+      [undefined, true, false],
     );
-    const output = await stack.up(configured({ bucketPolicy: { $secret: bucketPolicy } }, ofClass));
-    assert.deepEqual(warnedKeys(output), ["bucketLifecycle"]);
   });
 
   it("deletes the objects of a removed claim once it is declared again with the setting", async () => {

@@ -30,11 +30,11 @@ export class ClaimWorkflow extends RecordedWorkflow<StoringDriver> {
    * @param own A dedicated cluster whose CRDs the test manages. Defaults to the shared cluster, with CRDs
    * installed.
    */
-  static async start(own?: Cluster): Promise<ClaimWorkflow> {
+  static async start(own?: Cluster, driverName?: string): Promise<ClaimWorkflow> {
     const kube = own ?? (await cluster());
     if (own === undefined) await installObjectBuckets(kube);
     const namespace = await newNamespace(kube);
-    const driver = await new StoringDriver().start();
+    const driver = await new StoringDriver(driverName).start();
     const path = kube.target.kubeconfig ?? "";
     const timeline = await Timeline.start(kube.client, path, namespace, [
       { kind: objectBucketClaimKind, namespaced: true },
