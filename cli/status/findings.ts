@@ -87,10 +87,11 @@ function missingBucketAdvice(declarations: readonly Entry[], noun: string): stri
   if (adopted === undefined)
     return `This stack does not declare it, ${restore} Otherwise give the access another ${noun}, or remove the access, and run \`pulumi up\`.`;
   const { driver, objects } = adopted;
-  const input = objects
-    ? modelNamed(objects.model).advice.existingId
-    : propertyName(driver, "existingBucketId");
-  return `This stack has only adopted it, ${restore} Otherwise set ${input} to another ${noun}, or remove the resource, and run \`pulumi up\`.`;
+  const advice = objects && modelNamed(objects.model).advice;
+  const edit = advice?.isExistingIdOfClass
+    ? `give the claim another class or ${noun}`
+    : `set ${advice?.existingId ?? propertyName(driver, "existingBucketId")} to another ${noun}`;
+  return `This stack has only adopted it, ${restore} Otherwise ${edit}, or remove the resource, and run \`pulumi up\`.`;
 }
 
 function ofKey(access: StoredAccess, { key, trial }: Observation): Finding[] {

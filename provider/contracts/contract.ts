@@ -324,8 +324,10 @@ export interface InputAdvice {
   readonly takesSettings?: boolean;
   /** The input that takes the id of an existing bucket. */
   readonly existingId: string;
+  /** {@link existingId} is an input of the class. Editing it would open the bucket to every new claim of that class. */
+  readonly isExistingIdOfClass?: boolean;
   /** What to do if the driver reports that the bucket's name is taken. */
   readonly nameTaken: string;
   /** The edit that moves a resource to an existing bucket, if setting {@link existingId} is not enough. */
-  readonly adoption?: (id: string) => string;
+  readonly adoption?: (id: string, name?: string) => string;
 }

@@ -18,7 +18,7 @@ export interface Model {
   /** Advice on retaining the data when a replacement is rejected. */
   readonly retentionAdvice: string;
   /** The edit with which a claim that gets another namespace or name keeps this bucket. It works during and after the move. */
-  readonly moveAdvice?: (id: string) => string;
+  readonly moveAdvice?: (id: string, name: string) => string;
   /** Names the inputs that replace a claim's object, and whose change none of this package's providers can see. */
   readonly otherClaimChanges?: string;
   readonly advice: InputAdvice;

@@ -108,11 +108,12 @@ export function validateContractChange(
     return;
   const { object } = contractTerms(before);
   const what = `the ${isAccess ? "access" : object}${name === undefined ? "" : ` ${name}`}`;
-  const existingId =
-    objects === undefined
-      ? propertyName(before, "existingBucketId")
-      : modelNamed(objects.model).advice.existingId;
-  const there = isAccess ? "grant the access again there" : `adopt the ${object} there with ${existingId}`;
+  const advice = objects && modelNamed(objects.model).advice;
+  const adoption =
+    advice?.isExistingIdOfClass && name !== undefined
+      ? `: ${advice.adoption?.(name) ?? ""}`
+      : ` with ${advice?.existingId ?? propertyName(before, "existingBucketId")}`;
+  const there = isAccess ? "grant the access again there" : `adopt the ${object} there${adoption}`;
   failures.add(
     "driver",
     `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +

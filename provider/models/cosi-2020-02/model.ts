@@ -15,8 +15,9 @@ export function createModel(group: string): Model {
     advice: {
       policyInput: "releasePolicy",
       existingId: "bucketIdentifier of the BucketClass",
+      isExistingIdOfClass: true,
       nameTaken:
-        "choose another bucketPrefix, or use the existing bucket through a BucketClass that names it in bucketIdentifier",
+        "choose another bucketPrefix, or use the existing bucket through a new BucketClass that names it in bucketIdentifier",
       adoption: (id) =>
         `give the Bucket a new BucketClass whose bucketIdentifier has bucketName: ${JSON.stringify(id)}`,
     },

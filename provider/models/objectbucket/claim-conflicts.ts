@@ -116,7 +116,7 @@ export async function requireFreeBucket(
     throw new RejectedError(
       "BucketInUse",
       `Bucket ${bucket} belongs to ${describe(objectBucketKind, object.metadata)}${ownership}. Choose another ` +
-        "bucketName, or share the bucket through a StorageClass with the parameter bucketName.",
+        "bucketName. To give this claim's key access to that bucket too, list the other claim in additionalBucketClaims.",
     );
   }
   const label = labelValue(provisioner);

@@ -4,6 +4,11 @@ import { ClaimBucketHooks } from "./bucket-hooks";
 import { crds } from "./crds";
 import { finalizer, objectBucketClaimKind } from "./kinds";
 
+/** A claim adopts a bucket by its name, which some drivers do not use as its ID. */
+function adoption(id: string, name = id): string {
+  return `set bucketName: ${JSON.stringify(name)} and onExistingBucket: "adopt" on the claim, and remove any generateBucketName`;
+}
+
 export function createModel(): Model {
   return {
     requests: { bucket: objectBucketClaimKind.kind, access: objectBucketClaimKind.kind },
@@ -11,17 +16,14 @@ export function createModel(): Model {
     namesProvisioners: false,
     grantsAtCreate: "either",
     retentionAdvice: 'set reclaimPolicy of the claim to "Retain" and run pulumi up before this change',
-    moveAdvice: (id) =>
-      `set bucketName: ${JSON.stringify(id)} and onExistingBucket: "adopt" on the claim, and remove any generateBucketName`,
+    moveAdvice: adoption,
     advice: {
       policyInput: "reclaimPolicy",
       takesSettings: true,
       existingId: "parameters.bucketName of the StorageClass",
-      nameTaken:
-        'choose another bucketName, set onExistingBucket to "adopt", ' +
-        "or use the existing bucket through a StorageClass that names it in parameters.bucketName",
-      adoption: (id) =>
-        `replace generateBucketName with bucketName: ${JSON.stringify(id)} and onExistingBucket: "adopt"`,
+      isExistingIdOfClass: true,
+      nameTaken: 'choose another bucketName, or set onExistingBucket to "adopt"',
+      adoption,
     },
     crds,
     finalizers: [finalizer],

@@ -95,30 +95,22 @@ describe("the way back to retained data after destroy, in the other claim models
     });
 
     const named = 'storageClass, bucketName: "orders"';
-    for (const [advice, claim] of [
-      [/set onExistingBucket to "adopt"/, `${named}, onExistingBucket: "adopt"`],
-      [
-        /through a StorageClass that names it in parameters\.bucketName/,
-        'storageClass: new StorageClass("old", { driver, parameters: { bucketName: "orders" } })',
-      ],
-    ] as const) {
-      it(`works with a bucketName: ${advice.source}`, async () => {
-        const [stack, id] = await destroyedWithData(program(named));
-        const error = await stack.fails(program(named));
-        assert.match(error, /this stack retained it/);
-        assert.match(error, advice);
-        await stack.up(program(claim));
-        await assertHasData(id);
-        await stack.destroy();
-      });
-    }
+    it("works with a bucketName", async () => {
+      const [stack, id] = await destroyedWithData(program(named));
+      const error = await stack.fails(program(named));
+      assert.match(error, /this stack retained it/);
+      assert.match(error, /set onExistingBucket to "adopt"/);
+      await stack.up(program(`${named}, onExistingBucket: "adopt"`));
+      await assertHasData(id);
+      await stack.destroy();
+    });
 
     it("works with a generated name", async () => {
       const generated = program('storageClass, generateBucketName: "shop"');
       const [stack, id] = await destroyedWithData(generated);
       const inputs = advised(
         await stack.up(generated),
-        /\[RetainedData\].* replace generateBucketName with (.+)\. Then/,
+        /\[RetainedData\].* set (bucketName: .+) on the claim, and remove any generateBucketName\. Then/,
       );
       await stack.up(program(`storageClass, ${inputs.replace(" and ", ", ")}`));
       await assertHasData(id);

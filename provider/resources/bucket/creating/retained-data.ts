@@ -104,7 +104,12 @@ function message(ctx: RunContext, bucket: CheckedInputs, own: Origin, retained: 
 }
 
 /** The edit with which a resource like this one adopts existing data. */
-export function adoptionAdvice(ctx: RunContext, bucket: CheckedInputs, id: string): string {
+export function adoptionAdvice(
+  ctx: RunContext,
+  bucket: CheckedInputs & Partial<BucketOutputs>,
+  id: string,
+): string {
   const input = propertyName(bucket.driver, "existingBucketId");
-  return targetOf(ctx, bucket, id).advice?.adoption?.(id) ?? `set ${input}: ${JSON.stringify(id)}`;
+  const name = bucket.bucketId === id ? bucket.name : id;
+  return targetOf(ctx, bucket, id).advice?.adoption?.(id, name) ?? `set ${input}: ${JSON.stringify(id)}`;
 }

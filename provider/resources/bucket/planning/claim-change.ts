@@ -39,5 +39,5 @@ export function adviceForMove(ctx: RunContext, olds: StoredBucket): string | und
   const isMove = changeOf(ctx, olds)?.inputs.every((input) => input === "namespace" || input === "name");
   if (isMove !== true || objects === undefined || bucketId === null || claimKeepsBucket(ctx, olds))
     return undefined;
-  return modelNamed(objects.model).moveAdvice?.(bucketId);
+  return modelNamed(objects.model).moveAdvice?.(bucketId, olds.name);
 }

@@ -264,12 +264,17 @@ async function reportRetained(
     const why = retentionReason(reason, policyInput(outputs));
     ctx.log.info(
       `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
-        `To use it again, ${adviceForMove(ctx, outputs) ?? `set ${adoptingInput(outputs, bucketId)}`}.`,
+        `To use it again, ${adviceForMove(ctx, outputs) ?? adviceToReturn(ctx, outputs, bucketId)}.`,
     );
     if (reason === "adopted") return;
     const adoption = adoptionAdvice(ctx, outputs, bucketId);
     await warnOfLateAlias(ctx, declaredUrn(outputs), { noun: dataNoun(driver), id: bucketId, adoption });
   }
+}
+
+function adviceToReturn(ctx: RunContext, outputs: BucketOutputs, bucketId: string): string {
+  const isOfClass = outputs.objects && modelNamed(outputs.objects.model).advice.isExistingIdOfClass;
+  return isOfClass ? adoptionAdvice(ctx, outputs, bucketId) : `set ${adoptingInput(outputs, bucketId)}`;
 }
 
 function adoptingInput(
