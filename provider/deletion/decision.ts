@@ -146,6 +146,11 @@ export function controllerPolicy(live: readonly ObservedPolicy[]): ObservedPolic
   return live.length === 0 || live.includes("unknown") ? "unknown" : "Retain";
 }
 
+/** OS1-011, OBC-088, DEP-092: `Retain` is the only edit of a class that reaches an existing claim. `Delete` never does. */
+export function becomesRetained(stored: string | undefined, declared: string | undefined): boolean {
+  return stored === "Delete" && declared === "Retain";
+}
+
 /** Reads a policy field. Any other value, such as a secret or an unknown value in a preview, is `unknown`. */
 export function observedPolicy(value: unknown): ObservedPolicy {
   return value === "Retain" || value === "Delete" ? value : "unknown";

@@ -4,11 +4,6 @@ import { containsUnknown, isRecord, sameValue, secretValues } from "../util/valu
 /** A changed policy is reported per bucket, because a claim can override it. `secretParameters` is internal. */
 const unreported = new Set(["deletionPolicy", "reclaimPolicy", "releasePolicy", "secretParameters"]);
 
-/** OS1-011, OBC-088, DEP-092: `Retain` is the only edit of a class that reaches an existing claim. `Delete` never does. */
-export function becomesRetained(stored: string | undefined, declared: string | undefined): boolean {
-  return stored === "Delete" && declared === "Retain";
-}
-
 /**
  * Warns once per class if it differs from the copy that an existing claim keeps. Values may be secret and are not shown.
  *

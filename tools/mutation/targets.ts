@@ -32,6 +32,8 @@ export const targets: readonly Target[] = [
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
   guard("provider/pulumi/inputs/missing-outputs.ts"),
+  guard("provider/resources/bucket/removing/former-adopters.ts"),
+  guard("provider/resources/bucket/settings/resent-parameters.ts"),
   guard("provider/contracts/extension/expiry-rules.ts"),
   guard("provider/contracts/extension/policy-document.ts"),
   guard("provider/contracts/extension/policy.ts"),

@@ -7,7 +7,8 @@ import { diffResult, refreshed, requireRecorded } from "../../kubernetes/recorde
 import { keepTarget } from "../../kubernetes/target";
 import { BoundObject } from "../../lifecycle/bound-object";
 import { partialFailure } from "../../lifecycle/object-provider";
-import { becomesRetained, warnIfClassChanged } from "../../lifecycle/class-edits";
+import { becomesRetained } from "../../deletion/decision";
+import { warnIfClassChanged } from "../../lifecycle/class-edits";
 import { isUnusableCopy } from "../../lifecycle/invalid-class";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { CompleteProvider } from "../../pulumi/hosted";

@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
-import { becomesRetained, withSecretCopy } from "../../lifecycle/class-edits";
+import { becomesRetained } from "../../deletion/decision";
+import { withSecretCopy } from "../../lifecycle/class-edits";
 import type { DeepInput } from "../../pulumi/resource";
 import { stateFormat } from "../../pulumi/state-format";
 import type { FormerBucket } from "../../run/former-buckets";

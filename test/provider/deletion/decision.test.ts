@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import {
+  becomesRetained,
   controllerPolicy,
   decideDeletion,
   deletesData,
@@ -190,4 +191,14 @@ describe("the facts in a resource's own properties [DATA-003]", () => {
       assert.deepEqual(storedFacts({ deletionPolicy: "Delete", ...stored }), { state: "Delete", adopted });
     });
   }
+});
+
+describe("the policy that a class passes to an existing claim [OS1-011] [OBC-088] [DEP-092]", () => {
+  it("is only Retain, and only in place of Delete", () => {
+    const policies = ["Retain", "Delete", "unknown", undefined];
+    const passed = policies.flatMap((stored) =>
+      policies.filter((declared) => becomesRetained(stored, declared)).map((declared) => [stored, declared]),
+    );
+    assert.deepEqual(passed, [["Delete", "Retain"]]);
+  });
 });

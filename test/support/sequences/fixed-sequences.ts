@@ -241,6 +241,15 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a class that changes to Retain, and a destroy": `minio minio
+    staging add-claim slot=a delete=by-class access=rw; staging up; staging toggle-policy slot=a; staging up
+    staging destroy`,
+  "a class that changes to Retain in a failed update, its retry, and the removal of its claim": `minio minio
+    staging add-claim slot=a delete=by-class; staging up; staging toggle-policy slot=a
+    staging up-in-outage at=1 then=retry; staging remove slot=a; staging up`,
+  "a class that changes to Retain while its claim moves": `minio minio
+    staging add-claim slot=a delete=by-class unprotected; staging up; staging toggle-policy slot=a
+    staging move-claim slot=a; staging up`,
   "the retry of an update that removes an owner and gives its adopter a new bucket": `minio minio
     staging add slot=a app delete=emptying; staging share slot=c app of=a; staging up
     staging remove slot=a; staging add slot=c app; staging up-failing-rollout retry`,

@@ -351,7 +351,7 @@ export const operations = {
       access: [...mode, "rw", undefined],
       unprotected: newBucket.unprotected,
       bucket: [...bucketName, undefined, undefined],
-      delete: ["emptying", "emptying", undefined],
+      delete: ["emptying", "by-class", undefined],
     },
     (program, args) => {
       addBucket(
@@ -359,6 +359,7 @@ export const operations = {
         { ...args, class: undefined, app: undefined },
         {
           isClaim: true,
+          ...(args.delete === "by-class" && { ownClass: { policy: "Delete", givesPolicy: true } }),
           bucket: args.bucket,
           ...(args.delete && { policy: "Delete", settings: ["empty"] }),
         },
@@ -452,6 +453,9 @@ export const operations = {
   ),
   "toggle-policy": bucketEdit({ ownership: 1, replacement: 5, recovery: 3, strangers: 1 }, {}, (bucket) => {
     bucket.policy = bucket.policy === "Delete" ? "Retain" : "Delete";
+    // A class passes only `Retain` on, so a return to `Delete` has to be the claim's own policy.
+    if (bucket.ownClass)
+      bucket.ownClass = { policy: "Retain", givesPolicy: bucket.ownClass.policy === "Delete" };
   }),
   "toggle-protection": bucketEdit({ replacement: 2, settings: 1 }, {}, (bucket) => {
     bucket.protectData = !bucket.protectData;

@@ -1,11 +1,10 @@
 // `check` and `diff` of a bucket or database. Neither calls the driver or the cluster, so a preview works without them.
 import * as pulumi from "@pulumi/pulumi";
 import { contractTerms, knownContract, propertyName } from "../../../contracts/registry";
-import { decideDeletion, deletesData, storedFacts } from "../../../deletion/decision";
+import { becomesRetained, decideDeletion, deletesData, storedFacts } from "../../../deletion/decision";
 import { warnOfLongId } from "../../../driver/issued-fields";
 import { keepNameFromUid } from "../../../kubernetes/identity";
 import { ownedAccountOf } from "../../../lifecycle/bucket-account";
-import { becomesRetained } from "../../../lifecycle/class-edits";
 import { validateClass } from "../../../lifecycle/invalid-class";
 import { keepObjects } from "../../../lifecycle/objects";
 import { CheckFailures } from "../../../pulumi/check-failures";

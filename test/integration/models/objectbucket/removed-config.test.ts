@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import * as fc from "fast-check";
 import { assertCode } from "../../../support/errors";
 import { useMemoryStack } from "../../../support/memory-stack";
 import type { Declaration } from "../../../support/sequences/executors/executor";
@@ -6,11 +7,15 @@ import type { Declaration } from "../../../support/sequences/executors/executor"
 const bucketLifecycle = JSON.stringify({
   Rules: [{ ID: "old", Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 7 } }],
 });
+const bucketPolicy = JSON.stringify({
+  Version: "2012-10-17",
+  Statement: [{ Effect: "Allow", Principal: "*", Action: "s3:GetObject", Resource: "arn:aws:s3:::photos/*" }],
+});
 const expiring = { bucketLifecycle };
 
 describe("a change of additionalConfig, on fake servers [OBC-076]", () => {
-  const { driver, store, up, failingUp } = useMemoryStack();
-  const allowedAdditionalConfig = ["bucketLifecycle", "accessMode"];
+  const { driver, store, run, up, failingUp } = useMemoryStack();
+  const allowedAdditionalConfig = ["bucketLifecycle", "bucketPolicy", "accessMode"];
   const program = (additionalConfig: object, args: object = {}, ofClass: object = {}): Declaration[] => [
     {
       type: "objectbucket.StorageClass",
@@ -46,6 +51,29 @@ describe("a change of additionalConfig, on fake servers [OBC-076]", () => {
     assert.equal(await days(), "7");
     await up(program({}), { refresh: true });
     assert.equal(await days(), undefined);
+  });
+
+  it("leaves exactly the declared settings after each successful update of a generated sequence", async () => {
+    const outage = fc.record({ at: fc.constant(1), losesReply: fc.boolean() });
+    const config = fc.record(
+      { bucketLifecycle: fc.constantFrom(bucketLifecycle, ""), bucketPolicy: fc.constant(bucketPolicy) },
+      { requiredKeys: [] },
+    );
+    const steps = fc.sample(fc.record({ config, outage }, { requiredKeys: ["config"] }), {
+      seed: 134,
+      numRuns: 24,
+    });
+    await up(program({}));
+    for (const [index, { config: given, ...fault }] of steps.entries()) {
+      if ((await run(program({ ...given }), fault)).status !== "succeeded" && "outage" in fault) continue;
+      const { lifecycle, policy } = (await store().view("photos")).documents;
+      const declared = [Boolean(given.bucketLifecycle), Boolean(given.bucketPolicy)];
+      assert.deepEqual(
+        [Boolean(lifecycle), Boolean(policy)],
+        declared,
+        JSON.stringify(steps.slice(0, index + 1)),
+      );
+    }
   });
 
   it("keeps an expiry that moves to the claim's settings", async () => {

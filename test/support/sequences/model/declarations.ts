@@ -79,10 +79,18 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
 
   function claimDeclarations(bucket: BucketSpec): Declaration[] {
     const namespace = namespaceOf(stack, bucket);
-    const { deletionPolicy, protectData, settings } = bucketArgs(bucket);
+    const { protectData, settings } = bucketArgs(bucket);
+    const { slot, policy, ownClass } = bucket;
+    const deletionPolicy = ownClass?.givesPolicy ? undefined : policy;
+    const className = ownClass ? `class-${slot}` : "class";
+    const ownClassArgs = {
+      name: `${stack}-${slot}`,
+      driver: { $resource: "driver" },
+      deletionPolicy: ownClass?.givesPolicy ? policy : ownClass?.policy,
+    };
     const source = {
       namespace,
-      bucketClass: { $resource: "class" },
+      bucketClass: { $resource: className },
       protocols: ["S3"],
       bucketName: bucket.bucket,
     };
@@ -114,6 +122,7 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
       ];
     });
     return [
+      ...(ownClass ? [{ type: "objectstorage.BucketClass", name: className, args: ownClassArgs }] : []),
       declaration(
         "objectstorage.BucketClaim",
         bucket,

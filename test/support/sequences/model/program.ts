@@ -76,6 +76,8 @@ export interface BucketSpec extends Named {
   readonly isApp: boolean;
   /** An `objectstorage.BucketClaim`. Each of its accesses has a class and a Secret. */
   readonly isClaim?: boolean;
+  /** A class that no other claim has. With `givesPolicy`, the claim declares no policy of its own. */
+  ownClass?: { readonly policy: "Retain" | "Delete"; readonly givesPolicy: boolean };
   /** Moves a claim with its accesses. */
   usesOtherNamespace?: boolean;
   /** The name of the bucket in the store. Absent if it is generated or shared. */

@@ -13,7 +13,14 @@ export function changesIdentity(earlier: BucketSpec, later: BucketSpec): boolean
   const isRenamed = later.bucket !== earlier.bucket && (later.bucket !== undefined || later.adopts);
   const isMoved =
     !later.usesOtherNamespace !== !earlier.usesOtherNamespace || driverOf(later) !== driverOf(earlier);
-  return isRenamed || isMoved || later.adopts !== earlier.adopts || later.parameter !== earlier.parameter;
+  const hasOtherClass = !later.ownClass !== !earlier.ownClass;
+  return (
+    isRenamed ||
+    isMoved ||
+    hasOtherClass ||
+    later.adopts !== earlier.adopts ||
+    later.parameter !== earlier.parameter
+  );
 }
 
 /** True if `--replace`, `replacementTrigger` or `replaceWith` can replace the resource. */
