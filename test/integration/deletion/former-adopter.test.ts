@@ -26,7 +26,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
     "a Bucket": (existingBucketId) => [declare("Bucket", "app", { driver, existingBucketId })],
     "a BucketClaim": (existingBucketId) => [
       declare("objectstorage.BucketClass", "gold", { driver }),
-      declare("objectstorage.Bucket", `static-${existingBucketId}`, {
+      declare("objectstorage.Bucket", "static", {
         bucketClass: { $resource: "gold" },
         existingBucketId,
         protocols: ["S3"],
@@ -34,7 +34,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
       declare("objectstorage.BucketClaim", "app", {
         namespace,
         protocols: ["S3"],
-        existingBucket: { $resource: `static-${existingBucketId}` },
+        existingBucket: { $resource: "static" },
       }),
     ],
     "an ObjectBucketClaim": (bucketName) => [

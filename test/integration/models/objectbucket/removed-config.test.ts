@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import * as fc from "fast-check";
+import fc from "fast-check";
 import { assertCode } from "../../../support/errors";
 import { useMemoryStack } from "../../../support/memory-stack";
 import type { Declaration } from "../../../support/sequences/executors/executor";
