@@ -57,7 +57,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       const both = rules(expiring, { ...expiring, ID: "more" });
       assert.deepEqual(foundBy(lifecycle(both), lifecycle(rules(expiring))), [], "less of it");
       assert.deepEqual(foundBy(lifecycle(rules(expiring)), lifecycle(both)), [], "the same objects");
-      assert.deepEqual(foundBy(lifecycle(rules(expiring)), {}), ["orphaned-data Bucket b"], "it stays");
+      assert.deepEqual(foundBy(lifecycle(rules(expiring)), {}), [], "it ends");
     });
 
     it("are judged like settings.lifecycleRules if they are lifecycle rules", () => {

@@ -143,6 +143,8 @@ describe("components whose bucket has lost its record, on MinIO and an API serve
     await up(claim(2, expiry), confirmed());
     assert.match((await store().view("photos")).documents.lifecycle ?? "", /<Days>1</);
     assert.equal(await rights("photos"), "read,write");
+    // The clean-up between two tests does not know these kinds.
+    await up([]);
   });
 
   const claimsWithGeneratedName: Record<string, Declaration[]> = {

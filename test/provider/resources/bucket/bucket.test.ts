@@ -162,13 +162,14 @@ forEachContract("Bucket", (contract) => {
       assert.deepEqual((await bucket.check({}, inputs({ name: "two", logicalName: "thumbs" }))).failures, []);
     });
 
-    it("keeps copied class values while the class name is unchanged [DATA-004]", async () => {
+    it("keeps copied class values while the class name is unchanged, except that it takes Retain [DATA-004]", async () => {
       const classed = { bucketClassName: "gold", parameters: { tier: "1" }, deletionPolicy: "Delete" };
       const { outputs } = await bucket.create(inputs(classed));
       const edited = { bucketClassName: "gold", parameters: { tier: "2" }, deletionPolicy: "Retain" };
       const kept = (await bucket.check(outputs, inputs(edited))).inputs;
       assert.deepEqual(kept["parameters"], { tier: "1" });
-      assert.equal(kept["deletionPolicy"], "Delete");
+      assert.equal(kept["deletionPolicy"], "Retain");
+      assert.equal((await bucket.check(kept, inputs(classed))).inputs["deletionPolicy"], "Retain");
       const other = (await bucket.check(outputs, inputs({ ...edited, bucketClassName: "silver" }))).inputs;
       assert.deepEqual(other["parameters"], { tier: "2" });
     });

@@ -49,7 +49,8 @@ describe("cosi-2020-07 of the S3 driver, on a fake store", () => {
   });
 
   /** Simulates a store without buckets or users. */
-  const emptyStore: FakeStore["answer"] = ({ method, action }) => {
+  const emptyStore: FakeStore["answer"] = ({ method, action, url }) => {
+    if (url.includes("lifecycle")) return storeError(404, "NoSuchLifecycleConfiguration");
     if (action === "ListUserTags") return storeError(404, "NoSuchEntity");
     if (action !== undefined) return iamOk(action);
     return ["GET", "HEAD"].includes(method) ? storeError(404, "NoSuchBucket") : { status: 200, body: "" };
