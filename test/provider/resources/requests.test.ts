@@ -39,7 +39,7 @@ forEachContract("what is sent over the life of a bucket and its accesses", (cont
     const granted = (await access.create(ofAccess(keys))).outputs;
     for (const edited of [{ tier: "2", more: "x" }, undefined]) {
       beginRun();
-      const ofClass = { parameters: edited, deletionPolicy: "Retain" };
+      const ofClass = { parameters: edited };
       const news = (await bucket.check(created, ofBucket({ ...gold, ...ofClass }))).inputs;
       assert.deepEqual(await bucket.diff(created, news), { changes: false, replaces: [] });
       const ofKeys = { parameters: edited, authenticationType: "IAM" };
