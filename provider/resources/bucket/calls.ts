@@ -28,6 +28,7 @@ import { select } from "../../util/select";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { warnOfEarlierAccount } from "./account-calls";
+import { replacesUnrecordedBucket } from "./checking/confirmation";
 import { hasUniqueName } from "./planning/naming";
 import {
   defaultBucketInfo,
@@ -47,13 +48,14 @@ import { servesExtension } from "../driver/capabilities";
 /**
  * Creates the bucket, and interprets the driver's response.
  *
+ * @param options With `mayRetake`, a replacement takes its former bucket even if that has lost its record.
  * @throws FailedResourceError if this call or an earlier attempt may have created the bucket. Any other error means
  * that neither did, although the name may be taken.
  */
 export async function createBucket(
   ctx: RunContext,
   inputs: CheckedInputs,
-  options: CallOptions = {},
+  options: CallOptions & { readonly mayRetake?: boolean } = {},
 ): Promise<KnownBucket> {
   const { earlierAttempt = false } = options;
   const { subject } = targetOf(ctx, inputs, inputs.name);
@@ -64,8 +66,12 @@ export async function createBucket(
     reply = await sendCreate(ctx, inputs, options);
   } catch (error) {
     const mayExist = earlierAttempt || outcomeIsUnknown(error);
-    if (hasCode(error, status.ALREADY_EXISTS))
+    if (hasCode(error, status.ALREADY_EXISTS)) {
+      // If the store cannot be asked, the driver's own error is the one to report.
+      if (options.mayRetake === true && (await replacesUnrecordedBucket(ctx, inputs).catch(() => false)))
+        return taken(inputs, { adopted: false });
       return handleAlreadyExists(ctx, inputs, error, { mayBeOurs: mayExist });
+    }
     if (!mayExist) throw error;
     throw failedBucket(
       inputs,
@@ -158,14 +164,9 @@ function handleAlreadyExists(
     const text = mayBeOurs
       ? "it already exists, from an attempt whose response was lost"
       : "it already exists";
-    const taken = nameAsId ? `${text}; nameAsId adopts it by name` : text;
-    ctx.log.warn(
-      contractTerms(inputs.driver).object,
-      name,
-      adopted ? `${taken}; it is never deleted` : taken,
-    );
-    Object.assign(storeScope.getStore() ?? {}, { wasTaken: true });
-    return { bucketId: name, bucketInfo: defaultBucketInfo(inputs), adopted };
+    const how = nameAsId ? `${text}; nameAsId adopts it by name` : text;
+    ctx.log.warn(contractTerms(inputs.driver).object, name, adopted ? `${how}; it is never deleted` : how);
+    return taken(inputs, { adopted });
   }
   const origin = mayBeOurs
     ? `The ${contractTerms(inputs.driver).object} may come from an attempt whose response was lost. `
@@ -176,6 +177,12 @@ function handleAlreadyExists(
     { cause: error },
   );
   throw mayBeOurs ? failedBucket(inputs, null, conflict.message, error) : conflict;
+}
+
+/** Takes the existing bucket by its name. */
+function taken(inputs: CheckedInputs, { adopted }: { adopted: boolean }): KnownBucket {
+  Object.assign(storeScope.getStore() ?? {}, { wasTaken: true });
+  return { bucketId: inputs.name, bucketInfo: defaultBucketInfo(inputs), adopted };
 }
 
 /**

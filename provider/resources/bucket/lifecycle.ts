@@ -249,7 +249,7 @@ async function adoptOrCreate(
     if (existingBucketId !== undefined)
       return await grantForBucket(ctx, inputs, existingBucketId, { earlierAttempt, retrying });
     const secrets = await secretsFor(inputs, lifecycle, { earlierAttempt });
-    return await createBucket(ctx, inputs, { earlierAttempt, secrets, retrying });
+    return await createBucket(ctx, inputs, { earlierAttempt, secrets, retrying, mayRetake: true });
   } catch (error) {
     const mayExist = error instanceof FailedResourceError;
     if (!mayExist && existingBucketId === undefined) {

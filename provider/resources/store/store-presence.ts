@@ -1,7 +1,7 @@
 // Asks a bundled driver whether its store still has a bucket or an account.
 import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../contracts/extension/client";
-import type { OwnedKind } from "../../contracts/metadata";
+import { ownerOf, type OwnedKind } from "../../contracts/metadata";
 import { contractTerms, identifyMethod } from "../../contracts/registry";
 import { DriverCallError } from "../../driver/call/driver-call-error";
 import { storeScope, type StoreScope } from "../../driver/call/store-scope";
@@ -58,6 +58,26 @@ export async function askStore(
       : connection.call(identify, undefined, target),
   );
   Object.assign(scope, asking, { expected });
+}
+
+/**
+ * The scope in which {@link askStore} finds a bucket in whichever store the driver reaches, for a resource without a state.
+ *
+ * @returns `undefined` if the driver reports no store.
+ */
+export async function scopeInAnyStore(
+  ctx: RunContext,
+  subject: Subject & { bucketId: string },
+): Promise<StoreScope | undefined> {
+  const { driver, bucketId } = subject;
+  if (identifyMethod(driver) === null) return undefined;
+  const owner = ownerOf(driver);
+  const owners = { owners: [], buckets: [], account: false };
+  const scope: StoreScope = { expected: undefined, owners, ownersAreComplete: true };
+  await askStore(ctx, { ...subject, askingOwner: owner }, scope);
+  return scope.reported === undefined
+    ? undefined
+    : { ...scope, expected: { identity: scope.reported, owner, bucketId } };
 }
 
 /** The first question to each store. A connection belongs to one run. */

@@ -1,6 +1,7 @@
 // The user's confirmation that a bucket without its ownership record is the stack's own (DATA-018).
 import { contractTerms } from "../../../contracts/registry";
 import { acceptBucketVariable, storeScope } from "../../../driver/call/store-scope";
+import { hasAccount } from "../../../lifecycle/bucket-account";
 import type { RunContext } from "../../../run/context";
 import { servesExtension } from "../../driver/capabilities";
 import {
@@ -9,7 +10,8 @@ import {
   requiresRecord,
   type StoredBucketFacts,
 } from "../../missing-record/decision";
-import { isOwned, type BucketOutputs } from "../state";
+import { askStore, scopeInAnyStore } from "../../store/store-presence";
+import { isOwned, type BucketOutputs, type CheckedInputs } from "../state";
 
 /** True if the user confirms this bucket in the current run. */
 export function isConfirmedNow(bucketId: string | null): boolean {
@@ -36,6 +38,20 @@ export function warnOfNeedlessConfirmation(ctx: RunContext, bucket: BucketOutput
 }
 
 /**
+ * True if a claim's create replaces an entry of the same bucket, and the driver has rejected it because that bucket has no
+ * record. The resource then takes the bucket again, so that a confirmation can finish the replacement.
+ */
+export async function replacesUnrecordedBucket(ctx: RunContext, inputs: CheckedInputs): Promise<boolean> {
+  const { driver, name, objects } = inputs;
+  if (objects === undefined || hasAccount(inputs) || !hasRecords(ctx, inputs)) return false;
+  if ((await ctx.state.read())?.resourcesOfBucket(name, driver.seed).some(isOwned) !== true) return false;
+  const subject = { driver, name, bucketId: name };
+  const scope = await scopeInAnyStore(ctx, subject);
+  if (scope !== undefined) await askStore(ctx, subject, scope, "bucket");
+  return scope?.record === "none";
+}
+
+/**
  * Call after a create. If the driver has rejected it, and the resource has taken the bucket of that name anyway, the bucket
  * may be a stranger's. It then needs its record for a grant, unless the user has confirmed it. An interrupted first create
  * passes, because the state has no earlier entry for its bucket.
@@ -44,8 +60,7 @@ export function warnOfNeedlessConfirmation(ctx: RunContext, bucket: BucketOutput
  */
 export async function afterTakingBucket(ctx: RunContext, bucket: BucketOutputs): Promise<BucketOutputs> {
   const { driver, name, bucketId } = bucket;
-  const hasRecords = contractTerms(driver).object === "bucket" && servesExtension(ctx, driver);
-  if (storeScope.getStore()?.wasTaken !== true || !hasRecords || !isOwned(bucket)) return bucket;
+  if (storeScope.getStore()?.wasTaken !== true || !hasRecords(ctx, bucket) || !isOwned(bucket)) return bucket;
   if (isConfirmedNow(bucketId)) return { ...bucket, __isConfirmed: true };
   const entries = (await ctx.state.read())?.resourcesOfBucket(name, driver.seed) ?? "unknown";
   if (requiresRecord({ source: "state", entries, hasOwner: false })) {
@@ -56,4 +71,8 @@ export async function afterTakingBucket(ctx: RunContext, bucket: BucketOutputs):
   return replaced === undefined
     ? bucket
     : { ...bucket, [replaced["__isCopy"] ? "__isCopy" : "__isConfirmed"]: true };
+}
+
+function hasRecords(ctx: RunContext, { driver }: CheckedInputs): boolean {
+  return contractTerms(driver).object === "bucket" && servesExtension(ctx, driver);
 }

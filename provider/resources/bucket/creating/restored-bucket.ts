@@ -2,8 +2,7 @@
 // bucket's name was generated from the original logical name, so the resource would get a new, empty bucket instead.
 // This file generates the bucket name for each alias, and asks the store whether that bucket exists (DATA-016).
 import { ownerOf } from "../../../contracts/metadata";
-import { contractTerms, identifyMethod } from "../../../contracts/registry";
-import type { StoreScope } from "../../../driver/call/store-scope";
+import { contractTerms } from "../../../contracts/registry";
 import type { RunContext } from "../../../run/context";
 import { CosiError, errorDetail, withCode } from "../../../util/errors";
 import {
@@ -14,7 +13,7 @@ import {
   nameInputOf,
   splitUrn,
 } from "../../../util/type-token";
-import { askStore } from "../../store/store-presence";
+import { askStore, scopeInAnyStore } from "../../store/store-presence";
 import { requireRestorableSecret, secretNameInput } from "../../restored-secret";
 import { computeBucketName } from "../planning/naming";
 import type { BucketHistory, BucketInputs } from "../state";
@@ -109,23 +108,18 @@ async function storeHas(
   bucketId: string,
 ): Promise<boolean | undefined> {
   const { driver, logicalName } = inputs;
-  if (identifyMethod(driver) === null) return undefined;
-  const subject = { driver, name: logicalName, bucketId, askingOwner: ownerOf(driver) };
-  const owners = { owners: [], buckets: [], account: false };
-  const scope: StoreScope = { expected: undefined, owners, ownersAreComplete: true };
-  await askStore(ctx, subject, scope);
-  if (scope.reported === undefined) return undefined;
-  const finding: StoreScope = {
-    ...scope,
-    expected: { identity: scope.reported, owner: ownerOf(driver), bucketId },
-  };
-  await askStore(ctx, subject, finding, "bucket").catch((error: unknown) => {
-    throw new CosiError(
-      "NameRequired",
-      `"${logicalName}" was not created, because it is unknown whether the store has data from before a rename. ` +
-        `Fix the cause and update again, or remove its aliases. ${errorDetail(error)}`,
-      { cause: error },
-    );
-  });
+  const subject = { driver, name: logicalName, bucketId };
+  const finding = await scopeInAnyStore(ctx, subject);
+  if (finding === undefined) return undefined;
+  await askStore(ctx, { ...subject, askingOwner: ownerOf(driver) }, finding, "bucket").catch(
+    (error: unknown) => {
+      throw new CosiError(
+        "NameRequired",
+        `"${logicalName}" was not created, because it is unknown whether the store has data from before a rename. ` +
+          `Fix the cause and update again, or remove its aliases. ${errorDetail(error)}`,
+        { cause: error },
+      );
+    },
+  );
   return finding.presence && finding.presence === "present";
 }

@@ -18,18 +18,22 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
   });
   after(() => harness.workflow.stop());
 
-  it("binds a bucket whose name is taken, through a class that names it", async () => {
-    harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
-    const failed = harness.stack("taken", {
-      inputs: { bucketName: "legacy", generateBucketName: undefined },
-    });
+  it("binds a bucket whose name is taken, without an edit of its class", async () => {
+    const taken = () => {
+      harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
+    };
+    const inputs = { bucketName: "legacy", generateBucketName: undefined };
+    taken();
+    const failed = harness.stack("taken", { inputs });
     const { message } = await failed.up();
-    assertCode(message, "BucketAlreadyExists", "StorageClass", "parameters.bucketName");
-    assert.doesNotMatch(message, /existingBucketId|nameAsId/);
+    assertCode(message, "BucketAlreadyExists", 'set onExistingBucket to "adopt"');
+    assert.doesNotMatch(message, /existingBucketId|nameAsId|StorageClass/);
     assertSucceeded(await failed.destroy());
 
+    taken();
     const stack = harness.stack("taken", {
-      storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: "legacy" } },
+      inputs: { ...inputs, takesBucket: true },
+      bucket: { nameAsId: true, deletionPolicy: "Retain" },
     });
     assertSucceeded(await stack.up());
     assert.equal((await harness.claim("taken"))?.bucketName, "legacy");
