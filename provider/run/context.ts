@@ -18,7 +18,7 @@ import { BucketRecords, type FormerAdoption } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 import { FormerBuckets } from "./former-buckets";
 import { StackState } from "./stack-state";
-import { Steps, type History } from "./steps";
+import { Steps } from "./steps";
 
 /**
  * The services and state that all resources share during one preview or update.
@@ -54,8 +54,8 @@ export class RunContext {
   readonly buckets = new OwnershipIndex(this.drivers, this.steps);
   readonly accounts = new OwnershipIndex(this.drivers, this.steps);
   readonly bucketRecords = new BucketRecords();
-  /** The data that each resource has adopted and left. */
-  readonly formerAdoptions: Map<History, readonly FormerAdoption[]> = new Map();
+  /** The data that each resource has adopted and left, by its history. */
+  readonly formerAdoptions = new Map<object, readonly FormerAdoption[]>();
   readonly objectUsage = new ObjectUsage();
   readonly objectWriters = new ObjectWriters(this.clusters);
   readonly secretWriters = new SecretWriters();

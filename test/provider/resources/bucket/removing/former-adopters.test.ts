@@ -39,7 +39,7 @@ describe("the data that an adopter has left [DATA-016]", () => {
   }
   function diff(
     olds: BucketOutputs,
-    news = moved,
+    news: BucketOutputs = moved,
     isReplaced = true,
     reason: DiffStep["reason"] = "program",
   ) {
