@@ -67,7 +67,7 @@ export function declareClaim(
       ...scope.metadata,
       ...optionals,
       ...(storageClass === undefined ? {} : { storageClass: storageClass.copy() }),
-      ...(args.reclaimPolicy === undefined && { classPolicy: optional(classPolicyOf(scope, args)) }),
+      ...(args.reclaimPolicy === undefined && { __classPolicy: optional(classPolicyOf(scope, args)) }),
       storageClassName:
         storageClass?.className ?? objectNameInput(scope, "storageClassName", args.storageClassName),
       provisioner: resolveProvisioner(scope, args, driver),

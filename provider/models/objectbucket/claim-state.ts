@@ -50,7 +50,7 @@ export interface ClaimInputs {
   /** The claim's own policy. `check` records it for this run; it is not stored. */
   reclaimPolicy?: string;
   /** The present policy of the program's class, unless the claim has its own. It is not among the outputs. */
-  classPolicy?: string;
+  __classPolicy?: string;
   /** Warnings about the inputs. */
   warnings?: string[] | null;
 }

@@ -124,7 +124,7 @@ export function createProvider(ctx: RunContext) {
       const inputs = keepRecorded(olds, news);
       const policy = inputs.takesBucket
         ? "Retain"
-        : (reclaimPolicy ?? given.storageClass?.reclaimPolicy ?? given.classPolicy);
+        : (reclaimPolicy ?? given.storageClass?.reclaimPolicy ?? given.__classPolicy);
       ctx.records.declareClaim(given, olds, policy);
       warnIfClassChanged(ctx, objectBucketClaimKind.kind, olds.storageClass, given.storageClass);
       failures.validate("namespace", inputs.namespace, namespaceProblem);
@@ -207,7 +207,7 @@ export function createProvider(ctx: RunContext) {
         olds.takesBucket !== news.takesBucket ||
         becomesRetained(
           olds.storageClass?.reclaimPolicy,
-          isUnknown(news.classPolicy) ? "Retain" : news.classPolicy,
+          isUnknown(news.__classPolicy) ? "Retain" : news.__classPolicy,
         ) ||
         compared.some(
           (key) => containsUnknown(news[key]) || !sameValue(olds[key] ?? null, news[key] ?? null),
@@ -339,7 +339,10 @@ function keepRecorded(olds: Partial<ClaimInputs>, news: ClaimInputs): ClaimInput
   return inputs;
 }
 
-function withClassPolicy(snapshot: ClaimClass | null, { classPolicy }: ClaimInputs): ClaimClass | null {
+function withClassPolicy(
+  snapshot: ClaimClass | null,
+  { __classPolicy: classPolicy }: ClaimInputs,
+): ClaimClass | null {
   return snapshot !== null && becomesRetained(snapshot.reclaimPolicy, classPolicy)
     ? { ...snapshot, reclaimPolicy: "Retain" }
     : snapshot;

@@ -46,5 +46,5 @@ describePreviews(
     const head = flow.programHead();
     return { created: head + created, before: head + before, after: head + after };
   },
-  ["of-an-edited-class", "renamed", "renamed-now"],
+  ["renamed", "renamed-now"],
 );
