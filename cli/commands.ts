@@ -7,6 +7,7 @@ import { importClaims } from "./import-claims/command";
 import { InputError } from "./input";
 import { inventoryCommand } from "./inventory/command";
 import { printable } from "./printable";
+import { repairProvider } from "./repair-provider/command";
 import { reviewCommand } from "./review/command";
 import { InterruptedError } from "./run-pulumi";
 import { statusCommand } from "./status/command";
@@ -17,6 +18,7 @@ const commands: readonly Command[] = [
   graphCommand,
   importClaims,
   inventoryCommand,
+  repairProvider,
   reviewCommand,
   statusCommand,
 ];

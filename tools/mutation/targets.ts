@@ -34,6 +34,8 @@ export const targets: readonly Target[] = [
   guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
   guard("provider/resources/bucket/settings/resent-parameters.ts"),
+  guard("provider/pulumi/replaced-provider.ts"),
+  guard("cli/repair-provider/repair.ts"),
   guard("provider/contracts/extension/expiry-rules.ts"),
   guard("provider/contracts/extension/policy-document.ts"),
   guard("provider/contracts/extension/policy.ts"),

@@ -64,7 +64,7 @@ const BRANCHES: readonly Branch[] = [
   backend("garage", /garage|STORE_NAMES/i, ["garage"]),
   backend("ceph", /ceph|STORE_NAMES/i, ["ceph"]),
   backend("plain", /backend"?\]?(:| =) "s3"/i),
-  ...["conformance", "graph", "import-claims", "inventory", "review"].map((name) => ({
+  ...["conformance", "graph", "import-claims", "inventory", "repair-provider", "review"].map((name) => ({
     dispatcher: "cli/commands.ts",
     folder: `cli/${name}/`,
     mention: new RegExp(`["/]${name}["/.]`),

@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { readPreview } from "../../../../cli/review/preview";
-import { review } from "../../../../cli/review/review";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { namespaceKind } from "../../../../provider/kubernetes/object";
 import { graph } from "../../../cli/graph/terminal";
@@ -111,21 +110,13 @@ new k8s.helm.v4.Chart("web", { namespace, chart: "./chart", values, skipAwait: t
     assert.deepEqual(await podTemplate(), before);
   });
 
-  it("warn that a new address deletes the namespace, unless the warning's advice is followed", async () => {
+  it("stop at a new address that would delete the namespace, unless the error's advice is followed", async () => {
     const kubeconfig = path.join(stack.folder, "renamed");
     const original = fs.readFileSync(cluster.plane.kubeconfig, "utf8");
     const renamed = '"tls-server-name": "kubernetes", "server": "https://localhost:';
     fs.writeFileSync(kubeconfig, original.replace('"server": "https://127.0.0.1:', renamed));
     write({ kubeconfig });
-    const preview = await previewJson();
-    assertCode(preview, "ProviderReplaced", "provider cluster", "clusterIdentifier");
-    const losses = review(readPreview(preview, "a test")).findings.filter(
-      ({ category }) => category === "data-loss",
-    );
-    assert.deepEqual(
-      losses.map(({ object }) => object),
-      ["Namespace/shop"],
-    );
+    assertCode(await stack.fail(["preview"]), "ProviderReplaced", "provider cluster", "clusterIdentifier");
 
     const provider = 'clusterIdentifier: "test"';
     write({ provider });

@@ -1,0 +1,107 @@
+import assert from "node:assert/strict";
+import { runCommandLine } from "../../../cli/commands";
+import { withoutReplacement } from "../../../cli/repair-provider/repair";
+
+// integration/kubernetes/replaced-provider.test.ts repairs the state of a real update.
+describe("repair-provider", () => {
+  const type = "pulumi:providers:kubernetes";
+  const provider = (urn: string, id: string, more = {}) => ({ type, urn, id, ...more });
+  const object = (urn: string, id: string, of: string, more = {}) => ({
+    urn,
+    id,
+    provider: of,
+    inputs: { id },
+    outputs: { id },
+    ...more,
+  });
+  const pending = { delete: true };
+  const repaired = (resources: Record<string, unknown>[]): unknown =>
+    JSON.parse(JSON.stringify(withoutReplacement(resources, "p") ?? null));
+
+  it("keeps each original object, at the place of its replacement and with the new provider", () => {
+    const kept = [provider("p", "new"), provider("copy", "new", { parent: "p" })];
+    assert.deepEqual(
+      repaired([
+        ...kept,
+        object("named", "shop", "p::new"),
+        object("generated", "data-2", "p::new", { dependencies: ["named"] }),
+        object("class", "gold", "copy::new"),
+        provider("p", "old", pending),
+        provider("copy", "old", { parent: "p", ...pending }),
+        object("named", "shop", "p::old", pending),
+        object("generated", "data-1", "p::old", pending),
+        object("class", "gold", "copy::old", pending),
+        object("not-reached", "web", "p::old"),
+      ]),
+      [
+        ...kept,
+        object("named", "shop", "p::new"),
+        object("generated", "data-1", "p::new", { dependencies: ["named"] }),
+        object("class", "gold", "copy::new"),
+        object("not-reached", "web", "p::new"),
+      ],
+    );
+  });
+
+  it("takes the oldest object after two replacements", () => {
+    const generation = (id: string, more = {}) => [
+      provider("p", id, more),
+      object("a", id, `p::${id}`, more),
+    ];
+    assert.deepEqual(
+      repaired([...generation("3"), ...generation("2", pending), ...generation("1", pending)]),
+      [provider("p", "3"), object("a", "1", "p::3")],
+    );
+  });
+
+  it("leaves the pending deletions of other providers and resources", () => {
+    const others = [
+      provider("other", "new"),
+      provider("other", "old", pending),
+      object("child", "new", "other::new", { parent: "p" }),
+      object("child", "old", "other::old", { parent: "p", ...pending }),
+      object("a", "later", "p::new", pending),
+    ];
+    const first = [provider("p", "new"), object("a", "a", "p::new")];
+    assert.deepEqual(
+      repaired([...first, ...others, provider("p", "old", pending), object("a", "a", "p::old", pending)]),
+      [...first, ...others],
+    );
+    assert.equal(repaired([...first, ...others]), null);
+    assert.equal(repaired([provider("p", "old", pending)]), null);
+  });
+
+  async function run(state: object, ...args: string[]) {
+    let [out, err] = ["", ""];
+    const code = await runCommandLine(["repair-provider", "-", ...args], {
+      out: (text) => (out += text),
+      err: (text) => (err += text),
+      input: () => Promise.resolve(JSON.stringify(state)),
+      interactive: false,
+      environment: {},
+      interrupt: new AbortController().signal,
+    });
+    return { code, out, err };
+  }
+
+  it("prints the whole state, or nothing that could be imported", async () => {
+    const resources = [provider("p", "new"), provider("p", "old", pending)];
+    const state = (list: object[]) => ({
+      version: 3,
+      deployment: { secrets_providers: { type: "a" }, resources: list },
+    });
+    assert.deepEqual(
+      JSON.parse((await run(state(resources), "--provider", "p")).out),
+      state(resources.slice(0, 1)),
+    );
+    for (const [given, args, code, text] of [
+      [state(resources), [], 2, /--provider/],
+      [state(resources), ["--provider", "q"], 3, /nothing to repair/],
+      [{ checkpoint: { latest: { resources } } }, ["--provider", "p"], 3, /is a checkpoint/],
+    ] as const) {
+      const result = await run(given, ...args);
+      assert.deepEqual([result.code, result.out], [code, ""]);
+      assert.match(result.err, text);
+    }
+  });
+});
