@@ -21,7 +21,7 @@ export function toWire(settings: Settings, bucketId: string): WireSettings {
 }
 
 /** The policy with the statement of `publicRead`. */
-function policyOf({ policy, publicRead }: Pick<Settings, "policy" | "publicRead">): string {
+export function policyOf({ policy, publicRead }: Pick<Settings, "policy" | "publicRead">): string {
   if (publicRead !== true) return policy ?? "";
   const { document = { Version: "2012-10-17", Statement: [] } } = readPolicy(policy ?? "");
   const statement = {

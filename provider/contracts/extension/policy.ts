@@ -65,7 +65,7 @@ export function withoutConditionValues(policy: string): unknown {
   );
 }
 
-function normalizedStatements(policy: string): PolicyStatement[] {
+export function normalizedStatements(policy: string): PolicyStatement[] {
   return readPolicy(policy).statements.map(normalized).filter(isRecord);
 }
 

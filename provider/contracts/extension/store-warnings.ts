@@ -10,7 +10,7 @@ export type StoreProduct = (typeof storeProducts)[number];
 export const productTrailer = "pulumi-cosi-product";
 
 /** Silo is a fork of MinIO, and is assumed to have the same limits. */
-function isMinio(product: StoreProduct | undefined): product is "MinIO" | "Silo" {
+export function isMinio(product: StoreProduct | undefined): product is "MinIO" | "Silo" {
   return product === "MinIO" || product === "Silo";
 }
 

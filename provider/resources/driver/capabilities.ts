@@ -40,7 +40,7 @@ export function withCapabilities(
     const settings = connectionSettingsOf({ ...inputs, clusterUid: result.outs?.clusterUid ?? null });
     const identity = await connectionTo(ctx.connections, settings).identity();
     if (identity?.capabilities && result.outs !== undefined)
-      ctx.drivers.learn(result.outs.seed, { servesExtension: true });
+      ctx.drivers.learn(result.outs.seed, { servesExtension: true, product: identity.product });
     if (identity === null || identity.capabilities === "unknown") return result;
     const listed = identity.capabilities ?? "";
     const unsupported = capabilities.filter((name) => !listed.split(",").includes(name)).join();

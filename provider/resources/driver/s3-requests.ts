@@ -15,7 +15,7 @@ import { isLocalHost } from "../../util/local-host";
 import { quote } from "../../util/quote";
 import { isRecord, isUnknown, plain, readStringMap } from "../../util/values";
 import { storeSetting } from "../bucket-access/credentials/store-address";
-import { warnOfStoreLimits } from "./store-limits";
+import { rejectIneffectiveDeny, warnOfStoreLimits } from "./store-limits";
 import type { Options } from "../../run/steps";
 
 /** The inputs of a bucket or an access that its create or grant request is built from. */
@@ -51,8 +51,10 @@ export function checkS3Request<Inputs extends RequestInputs>(
   if (storeSetting(inputs.driver, "backend") === "s3") rejectNewKey(failures, kind, inputs);
   const hasSecret = kind === "access" && (workloadSecret ?? inputs.objects) !== undefined;
   if (hasSecret && handsOutLoopback(inputs) && !handsOutLoopback(olds)) warnOfLoopback(ctx, inputs);
-  warnOfStoreLimits(ctx, kind, olds, inputs);
-  return failures.result(result.inputs);
+  if (kind === "bucket") rejectIneffectiveDeny(ctx, failures, olds, inputs);
+  const checked = failures.result(result.inputs);
+  if (checked.failures?.length === 0) warnOfStoreLimits(ctx, kind, olds, inputs);
+  return checked;
 }
 
 function validate(

@@ -1,3 +1,5 @@
+import { policyOf } from "../../contracts/extension/convert";
+import { ineffectiveDeny } from "../../contracts/extension/ineffective-deny";
 import { parseRights } from "../../contracts/extension/key-rights";
 import { allowsEveryone } from "../../contracts/extension/policy";
 import {
@@ -8,8 +10,10 @@ import {
   type StoreProduct,
 } from "../../contracts/extension/store-warnings";
 import type { DriverReference } from "../../driver/reference";
+import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
-import { isUnknown, readRecord, readStringMap } from "../../util/values";
+import { select } from "../../util/select";
+import { containsUnknown, isUnknown, readRecord, readStringMap } from "../../util/values";
 
 interface Declared {
   readonly parameters?: unknown;
@@ -31,7 +35,7 @@ export function warnOfStoreLimits(
   olds: Declared,
   news: Inputs,
 ): void {
-  const product = storeProducts.find((known) => known === ctx.drivers.of(news.driver.seed).product);
+  const product = productOf(ctx, news.driver);
   if (product === undefined) return;
   const [warningsOf, bucket] = kind === "bucket" ? [ofBucket, news.name] : [ofAccess, news.bucketName];
   const earlier = warningsOf(product, olds);
@@ -39,6 +43,38 @@ export function warnOfStoreLimits(
     if (bucket === undefined || isUnknown(bucket)) ctx.log.warn(kind, news.logicalName, text);
     else ctx.log.warn("bucket", bucket, text);
   }
+}
+
+/** The kind of store that a bundled driver has reported to its Driver. */
+export function productOf(ctx: RunContext, { seed }: DriverReference): StoreProduct | undefined {
+  return storeProducts.find((known) => known === ctx.drivers.of(seed).product);
+}
+
+/** Rejects a bucket's new Deny statement that its store would ignore. */
+export function rejectIneffectiveDeny(
+  ctx: RunContext,
+  failures: CheckFailures,
+  olds: Declared,
+  news: Inputs & { readonly existingBucketId?: unknown },
+): void {
+  // The policy of an adopted bucket is compared with the one in the store, before it is written.
+  if (news.driver.contract !== "cosi.v1alpha1" || Boolean(news.existingBucketId)) return;
+  const [before, after] = [policiesOf(olds), policiesOf(news)];
+  const earlier = Object.values(before).filter((policy) => policy !== undefined);
+  for (const input of ["settings.policy", "bucketPolicy"] as const) {
+    const problem = ineffectiveDeny(productOf(ctx, news.driver), after[input] ?? "", earlier);
+    if (problem !== undefined) failures.add(input, problem, "SettingRejected");
+  }
+}
+
+/** The policy that each input declares. It is `undefined` if the preview does not know all of it. */
+function policiesOf({ settings, parameters }: Declared) {
+  const declared = select(readRecord(settings), ["policy", "publicRead"]);
+  const { bucketPolicy = "" } = readStringMap(parameters);
+  return {
+    "settings.policy": containsUnknown(declared) ? undefined : policyOf(declared),
+    bucketPolicy: isUnknown(bucketPolicy) ? undefined : bucketPolicy,
+  };
 }
 
 function ofAccess(product: StoreProduct, { parameters, existingAccount }: Declared): string[] {

@@ -405,13 +405,10 @@ describe("following an error's advice, with a simulated engine", function () {
       await app.assertApplication("has its data");
     });
 
-    const deny = {
-      Effect: "Deny",
-      Principal: "*",
-      Action: "s3:PutObject",
-      Resource: "arn:aws:s3:::photos/*",
-    };
-    const policy = JSON.stringify({ Version: "2012-10-17", Statement: [deny] });
+    // MinIO takes a new Deny statement only if it limits public access.
+    const upload = { Principal: "*", Action: "s3:PutObject", Resource: "arn:aws:s3:::photos/uploads/*" };
+    const Statement = ["Allow", "Deny"].map((Effect) => ({ Effect, ...upload }));
+    const policy = JSON.stringify({ Version: "2012-10-17", Statement });
     for (const [title, settings, advice] of [
       ["another stack's bucket", {}, /stack that owns the bucket, or set protectData to false/],
       ["a bucket with a Deny statement", { policy }, /existing protection too, or set protectData to false/],

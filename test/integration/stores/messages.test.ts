@@ -7,7 +7,12 @@ describe("the messages of an update, with a simulated engine", function () {
   const photos = (args: object) => [
     { type: "AppBucket", name: "photos", args: { driver, namespace: "staging", ...args } },
   ];
-  const deny = { Effect: "Deny", Principal: "*", Action: "s3:PutObject", Resource: "arn:aws:s3:::photos/*" };
+  const deny = {
+    Effect: "Deny",
+    Principal: "*",
+    Action: "s3:GetObject",
+    Resource: "arn:aws:s3:::photos/private/*",
+  };
   const policy = JSON.stringify({ Version: "2012-10-17", Statement: [deny] });
 
   it("warn once in the preview, once in the update, and not while nothing changes", async () => {
@@ -24,7 +29,7 @@ describe("the messages of an update, with a simulated engine", function () {
       existingBucketId: "photos",
       prefix: "data/",
       allowRetention: true,
-      settings: { policy, emptyOnDelete: true },
+      settings: { policy, publicRead: true, emptyOnDelete: true },
     });
     const restore = photos({ existingBucketId: "photos", protectData: false });
     assert.deepEqual(counts(await up(narrowed)), [2, 2, 2, 2]);

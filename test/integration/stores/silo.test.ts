@@ -81,6 +81,7 @@ describe("MinIO behind a fake of Silo's Server header and CORS API, with the sim
     ];
     const output = await up("succeeded", {
       corsRules,
+      publicRead: true,
       policy: JSON.stringify({ Version: "2012-10-17", Statement }),
     });
     assert.match(cors ?? "", /<AllowedOrigin>https:\/\/shop\.example\.org</);

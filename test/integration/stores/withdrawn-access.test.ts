@@ -49,7 +49,7 @@ describe("dropping publicRead beside a rejected setting, on a store without tags
   const deny = {
     Effect: "Deny",
     Principal: "*",
-    Action: "s3:PutObject",
+    Action: "s3:GetObject",
     Resource: "arn:aws:s3:::photos/locked/*",
   };
   const policy = JSON.stringify({ Version: "2012-10-17", Statement: [deny] });

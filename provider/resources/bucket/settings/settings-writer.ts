@@ -3,6 +3,7 @@ import { extensionClient } from "../../../contracts/extension/client";
 import { toWire } from "../../../contracts/extension/convert";
 import { declaredFields } from "../../../contracts/extension/declared";
 import { settingFields, type SettingField, type WireSettings } from "../../../contracts/extension/fields";
+import { ineffectiveDeny } from "../../../contracts/extension/ineffective-deny";
 import { settingTable } from "../../../contracts/extension/setting-table";
 import { outcomeIsUnknown } from "../../../driver/call/outcome";
 import { storeScope } from "../../../driver/call/store-scope";
@@ -10,7 +11,9 @@ import { FailedResourceError } from "../../../pulumi/failed";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
 import { errorText } from "../../../util/error-text";
+import { CosiError } from "../../../util/errors";
 import { connect } from "../../driver/driver-reference";
+import { productOf } from "../../driver/store-limits";
 import { isUnconfirmed } from "../../missing-record/decision";
 import { aliasesOf } from "./aliases";
 import { isConfirmedNow } from "../checking/confirmation";
@@ -137,6 +140,7 @@ export class SettingsWriter {
     const { ctx, inputs } = this;
     const isDeclared = this.#declared.includes(field);
     if (!isDeclared && !(await this.#beginRemoval(field))) return;
+    if (field === "policy" && isAdopted(this.outs)) await this.#requireEffectiveDeny(value.policy);
     const bucketId = this.#bucketId;
     const request = {
       bucketId,
@@ -153,6 +157,19 @@ export class SettingsWriter {
     if (isDeclared) this.#managed.add(field);
     else if (value === this.#wanted && settingTable[field].lasting !== undefined) this.#managed.delete(field);
     for (const warning of warnings) ctx.log.warn("bucket", inputs.name, warning);
+  }
+
+  /** `check` does this for other buckets. For an adopted one, only the store knows which statements are new. */
+  async #requireEffectiveDeny(policy: string): Promise<void> {
+    const product = productOf(this.ctx, this.inputs.driver);
+    if (ineffectiveDeny(product, policy, []) === undefined) return;
+    const { settings } = await this.#client().getBucketSettings({
+      bucketId: this.#bucketId,
+      fields: ["policy"],
+    });
+    const problem = ineffectiveDeny(product, policy, [settings?.policy ?? ""]);
+    if (problem !== undefined)
+      throw new CosiError("SettingRejected", `settings.policy of bucket ${this.inputs.name} ${problem}`);
   }
 
   /**

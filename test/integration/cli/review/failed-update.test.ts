@@ -31,8 +31,8 @@ describe("the review after a store has rejected a setting", function () {
     cleanups.unshift(() => stack.remove());
     await stack.up();
     const statement = {
-      Effect: "Deny",
-      Principal: "*",
+      Effect: "Allow",
+      Principal: { AWS: "auditor" },
       Action: "s3:NoSuchAction",
       Resource: "arn:aws:s3:::logs/*",
     };

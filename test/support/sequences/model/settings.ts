@@ -24,16 +24,17 @@ export interface Setting {
   readonly isInForce?: (bucket: BucketView) => boolean;
 }
 
-export function bucketPolicy(
-  bucket: string,
-  Sid: string,
-  Effect: string,
-  action: string,
-  prefix = "",
-): string {
-  const statement = { Sid, Effect, Principal: { AWS: ["*"] }, Action: [action] };
+function statementOf(bucket: string, Sid: string, Effect: string, action: string, prefix = ""): object {
   const Resource = [`arn:aws:s3:::${bucket}/${prefix}*`];
-  return JSON.stringify({ Version: "2012-10-17", Statement: [{ ...statement, Resource }] });
+  return { Sid, Effect, Principal: { AWS: ["*"] }, Action: [action], Resource };
+}
+
+function policyOf(...Statement: object[]): string {
+  return JSON.stringify({ Version: "2012-10-17", Statement });
+}
+
+export function bucketPolicy(...statement: Parameters<typeof statementOf>): string {
+  return policyOf(statementOf(...statement));
 }
 
 const everywhere = ["minio", "garage"] as const;
@@ -85,11 +86,18 @@ export const settings = {
     field: "policy",
     backends: ["minio"],
     exposes: true,
-    isInForce: (bucket) => isPublic(bucket) && bucket.documents.policy?.includes('"Public"') === false,
+    isInForce: (bucket) => isPublic(bucket) && !/"(Public|Scratch)"/.test(bucket.documents.policy ?? ""),
   },
   "deny-delete": {
-    settings: { policy: bucketPolicy("${bucket}", "NoDelete", "Deny", "s3:DeleteObject") },
+    // MinIO takes a new Deny statement only if it limits public access.
+    settings: {
+      policy: policyOf(
+        statementOf("${bucket}", "Scratch", "Allow", "s3:DeleteObject", "scratch/"),
+        statementOf("${bucket}", "NoDelete", "Deny", "s3:DeleteObject"),
+      ),
+    },
     backends: ["minio"],
+    exposes: true,
     warning: /warning: .*Deny/,
     isInForce: ({ documents }) => documents.policy?.includes('"NoDelete"') === true,
   },
