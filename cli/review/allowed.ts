@@ -1,4 +1,6 @@
 import { typeName } from "../../provider/models/descriptors";
+import { belowStack } from "../../provider/util/type-token";
+import { sha256 } from "../../provider/util/values";
 import type { Category, Finding } from "./finding";
 import { isAccessType, typeOfUrn } from "./resources";
 
@@ -25,9 +27,10 @@ export function findingsNamed(entry: string, findings: readonly Finding[]): read
   return resolve(entry, findings).named;
 }
 
-/** The shortest entry with a category that allows one of these findings. */
+/** The shortest entry with a category that allows one of these findings, and no other key on its bucket. */
 export function entryOf(finding: Finding, findings: readonly Finding[]): string {
-  const shorter = [`${finding.category}:${qualifiedName(finding)}`, fullName(finding)];
+  const names = finding.access === undefined ? [qualifiedName(finding)] : accessNames(finding);
+  const shorter = [...names.map((name) => `${finding.category}:${name}`), fullName(finding)];
   return shorter.find((entry) => findingsNamed(entry, findings).includes(finding)) ?? nameWithKind(finding);
 }
 
@@ -35,6 +38,12 @@ export function entryOf(finding: Finding, findings: readonly Finding[]): string 
 function resolve(entry: string, findings: readonly Finding[]): { named: Finding[]; ambiguous?: Finding[] } {
   // Each name contains its object, and this test is much cheaper than building the names.
   const candidates = findings.filter(({ object }) => entry.includes(object));
+  const ofAccess = candidates.filter((finding) =>
+    accessNames(finding).some((name) => entry === name || entry === `${finding.category}:${name}`),
+  );
+  const accesses = [...new Map(ofAccess.map((finding) => [finding.urn, finding])).values()];
+  if (accesses.length > 0)
+    return accesses.length > 1 ? { named: [], ambiguous: accesses } : { named: ofAccess };
   // A move is named after the data that it leaves, so it makes no other finding of that name ambiguous.
   const groups = Map.groupBy(candidates, ({ leavesData }) => leavesData === true);
   const others = matchesOf(entry, groups.get(false) ?? []);
@@ -62,6 +71,12 @@ function namesOf(finding: Finding): string[] {
   );
   const prefixes: Category[] = leavesData ? [category, "data-loss", "orphaned-data"] : [category];
   return [...names, ...prefixes.flatMap((prefix) => names.map((name) => `${prefix}:${name}`))];
+}
+
+/** The bucket's name alone matches all of its keys. Accesses with different parents can share a name. */
+function accessNames({ object, access, urn }: Finding): string[] {
+  const name = `access/${object}/${access ?? ""}`;
+  return access === undefined ? [] : [name, `${name}/${sha256(belowStack(urn), 8)}`];
 }
 
 /** A class can have the name of a bucket, or of a class of another kind. */
@@ -92,6 +107,9 @@ function kindOf({ category, urn, leavesData }: Finding): "account" | "data" {
 
 function problemOf(entry: string, matches: readonly Finding[]): string {
   const isDistinct = new Set(matches.map(fullName)).size === matches.length;
-  const names = matches.map(isDistinct ? fullName : nameWithKind);
+  const isOfAccess = matches.every((finding) => accessNames(finding).some((name) => entry.endsWith(name)));
+  const names = matches.map(
+    isOfAccess ? (finding) => entryOf(finding, matches) : isDistinct ? fullName : nameWithKind,
+  );
   return `--allow ${entry} matches several objects and is ignored. Use one of: ${names.join(", ")}`;
 }

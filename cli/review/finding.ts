@@ -36,6 +36,8 @@ export interface Finding {
   readonly driver: string;
   /** Name of the bucket, deployment, account or class, or `<kind>/<name>` of a workload, as `--allow` accepts it. */
   readonly object: string;
+  /** The name in the program of the access whose key gets wider rights on the bucket or database in `object`. */
+  readonly access?: string;
   /** The deletion policy, if it is relevant and visible. */
   readonly policy?: string;
   /** `<namespace>/<name>` of the Secret with the credentials, if there is one. */

@@ -112,9 +112,11 @@ function namespacesOf(state: PlannedState | undefined): Namespaces {
 }
 
 function common(step: PlannedStep): Omit<Finding, "what" | "why"> {
+  const data = readableText(step.before, "bucketId", "deploymentId");
   return {
     category: "access-widening",
     ...subjectOf(step, step.after ?? step.before),
-    object: readableText(step.before, "bucketId", "deploymentId", "accountId", "name") ?? step.name,
+    object: data ?? readableText(step.before, "accountId", "name") ?? step.name,
+    ...(data !== undefined && isAccess(step) && { access: step.name }),
   };
 }

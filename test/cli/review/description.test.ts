@@ -22,6 +22,17 @@ describe("review --description", () => {
     replaceReasons: ["parameters"],
   });
 
+  const widenedOn = (bucketId: string, name: string, field = "bucketId") => ({
+    ...step(
+      "replace",
+      access,
+      name,
+      { ...withMode(name, "ro"), [field]: bucketId },
+      { ...withMode(name, "rw"), [field]: bucketId },
+    ),
+    replaceReasons: ["parameters"],
+  });
+
   const failOn = ["--fail-on", "data-loss,orphaned-data,workload-disrupted,access-widening"];
   function reviewWith(description: string | Buffer, steps: readonly object[], ...args: string[]) {
     return withDescription(description, (...flags) =>
@@ -38,8 +49,44 @@ describe("review --description", () => {
     return line;
   }
 
+  for (const field of ["bucketId", "deploymentId"]) {
+    it(`prints an entry for one key that accepts nothing else, with ${field}`, async () => {
+      const web = widenedOn("photos", "web", field);
+      const line = await paste([web]);
+      assert.equal(line, "Allow: access-widening:access/photos/web");
+      const others = [
+        widenedOn("photos", "partner", field),
+        widenedOn("scans", "web", field),
+        published("photos"),
+        published("web"),
+      ];
+      for (const other of others) assert.equal((await reviewWith(line, [other])).code, 1);
+      const both = [web, widenedOn("photos", "partner", field)];
+      assert.equal(await paste(both, line), `${line}, access-widening:access/photos/partner`);
+      for (const name of ["photos", "access-widening:photos"])
+        assert.equal((await reviewWith("", both, "--allow", name)).code, 0);
+      assert.equal((await reviewWith("", [web], "--allow", "access/photos/web")).code, 0);
+    });
+  }
+
+  it("tells apart two accesses of one name on one bucket", async () => {
+    const web = widenedOn("photos", "web");
+    const twin = JSON.parse(
+      JSON.stringify(web).replaceAll(`::${access}::`, `::my:Team$${access}::`),
+    ) as object;
+    const entries = (await paste([web, twin], "Allow: access-widening:access/photos/web"))
+      .slice(7)
+      .split(", ");
+    assert.equal(new Set(entries).size, 2);
+    const ambiguous = await reviewWith("", [web, twin], "--allow", "access/photos/web");
+    for (const entry of entries) {
+      assert.ok((ambiguous.out + ambiguous.err).includes(entry));
+      assert.equal((await reviewWith(`Allow: ${entry}`, [web, twin])).code, 1);
+    }
+  });
+
   it("prints the manual's line, and lists the findings that it accepts first and in full", async () => {
-    const steps = [deleted("photos-3f9a"), widened("web")];
+    const steps = [deleted("photos-3f9a"), widenedOn("uploads-81c2", "web")];
     const [line = ""] = new Page("docs/ci.md").blocks("text");
     assert.equal(await paste(steps), line.trim());
     const findings = (await reviewWith("", steps)).out
