@@ -12,8 +12,7 @@ import {
 import type { DriverReference } from "../../driver/reference";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
-import { select } from "../../util/select";
-import { containsUnknown, isUnknown, readRecord, readStringMap } from "../../util/values";
+import { containsUnknown, isUnknown, readRecord, readString, readStringMap } from "../../util/values";
 
 interface Declared {
   readonly parameters?: unknown;
@@ -69,10 +68,11 @@ export function rejectIneffectiveDeny(
 
 /** The policy that each input declares. It is `undefined` if the preview does not know all of it. */
 function policiesOf({ settings, parameters }: Declared) {
-  const declared = select(readRecord(settings), ["policy", "publicRead"]);
+  const { policy, publicRead } = readRecord(settings);
+  const declared = { policy: readString(policy), publicRead: publicRead === true };
   const { bucketPolicy = "" } = readStringMap(parameters);
   return {
-    "settings.policy": containsUnknown(declared) ? undefined : policyOf(declared),
+    "settings.policy": containsUnknown([policy, publicRead]) ? undefined : policyOf(declared),
     bucketPolicy: isUnknown(bucketPolicy) ? undefined : bucketPolicy,
   };
 }

@@ -588,6 +588,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a destroy that runs a program with another store": `minio minio
     staging add slot=a delete=emptying; staging up; staging move-store; staging destroy run-program
     staging destroy`,
+  "a destroy after a failed update has stored the Driver's new address": `minio minio
+    staging add slot=a access=rw delete=emptying; staging up; staging move-store copy=tags
+    staging up; staging destroy run-program`,
   "the revert of a takeover whose settings were rejected": `minio minio
     staging up; production admin-create bucket=photos configured
     staging take-ownership slot=a setting=deny-delete bucket=photos from=owner delete=emptying
@@ -710,7 +713,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging rename-access slot=a alias; staging restore-store slot=a by=rights; staging destroy`,
   "public access that an adopter sets over another stack's Deny, beside the bucket's owner": `minio minio
     staging add slot=a bucket=photos delete=emptying; staging share slot=c of=a; staging up
-    production adopt slot=b setting=deny-delete bucket=photos; production up
+    production adopt slot=b setting=deny-delete bucket=photos unprotected; production up
     staging set slot=c setting=public-read; staging up`,
 };
 
