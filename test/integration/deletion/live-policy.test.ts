@@ -15,7 +15,7 @@ const expectations: Readonly<Record<string, readonly [string, string, RegExp]>> 
   "Deployment Interface": ["Deployment", "deletionPolicy", /static Deployment with existingDeploymentId/],
   "COSI proposal of 2020-07-08": ["Bucket", "releasePolicy", /in bucketInstanceName/],
   "COSI proposal of 2020-02-27": ["BucketContent", "releasePolicy", /in bucketIdentifier/],
-  "objectbucket.io/v1alpha1": ["ObjectBucket", "reclaimPolicy", /in parameters\.bucketName/],
+  "objectbucket.io/v1alpha1": ["ObjectBucket", "reclaimPolicy", /set onExistingBucket to "adopt"/],
 };
 
 for (const { model, start } of modelWorlds) {
