@@ -19,7 +19,7 @@ describe("repair-provider", () => {
     JSON.parse(JSON.stringify(withoutReplacement(resources, "p") ?? null));
 
   it("keeps each original object, at the place of its replacement and with the new provider", () => {
-    const kept = [provider("p", "new"), provider("copy", "new", { parent: "p" })];
+    const kept = [provider("copy", "new", { parent: "p" }), provider("p", "new")];
     assert.deepEqual(
       repaired([
         ...kept,

@@ -17,6 +17,8 @@ interface Run {
   /** The settings of the namespace's provider in the state. */
   readonly stored?: object;
   readonly namespace?: object;
+  /** Further entries of the state. */
+  readonly entries?: object[];
   readonly olds?: object;
   readonly news?: object;
   readonly isUnreadable?: true;
@@ -41,6 +43,8 @@ async function outputOf({ settings = { kubeconfig: "new" }, id = "", ...run }: R
   const resources = [
     { type: "pulumi:providers:kubernetes", urn, id: "old", inputs: run.stored ?? { kubeconfig: "old" } },
     { type: "kubernetes:core/v1:Namespace", id: "shop", provider: `${urn}::old`, ...run.namespace },
+    ...(run.entries ?? []),
+    { type: "cosi/kubernetes:Secret", outputs: { ...secret, namespace: "other", clusterUid: "west" } },
     { type: "cosi/kubernetes:Secret", outputs: { ...secret, name: "other", clusterUid: "west" } },
     { type: "cosi/kubernetes:Secret", outputs: { ...secret, clusterUid: "east" } },
   ];
@@ -49,6 +53,8 @@ async function outputOf({ settings = { kubeconfig: "new" }, id = "", ...run }: R
     (error: unknown) => lines.push(errorText(error)),
   );
   assert.deepEqual(news, own);
+  // Without a URN, the plugin could not confirm that the export is this stack's.
+  if (reads > 0) assert.equal(ctx.state.sampleUrn, urn);
   await pulumi.runtime.disconnect();
   return { output: lines.join("\n"), reads };
 }
@@ -70,6 +76,11 @@ describe("the namespace of a Kubernetes provider", () => {
   const reverted = { kubeconfig: "old" };
   const ofClaim = (clusterUid: string, kubeconfig: string) => ({ kubernetes: { kubeconfig, clusterUid } });
 
+  const successor = [
+    { type: "pulumi:providers:kubernetes", urn, id: "second", inputs: { kubeconfig: "new" } },
+    { type: "kubernetes:core/v1:Namespace", id: "shop", provider: `${urn}::second` },
+  ];
+
   const rows: [string, () => Run, RegExp][] = [
     ["a new address", () => ({}), stops],
     ["a new address after a secret one", () => ({ stored: encrypted }), stops],
@@ -88,6 +99,18 @@ describe("the namespace of a Kubernetes provider", () => {
     ["an unreadable state", () => ({ isUnreadable: true }), warns("pulumi stack export")],
     ["--replace of the provider", () => ({ settings: { ...reverted, context: "" } }), passes],
     ["--replace of a provider with a secret", () => ({ settings: reverted, stored: encrypted }), passes],
+    [
+      "--replace of a provider whose component has its own kubeconfig",
+      () => ({ settings: reverted, olds: { kubernetes: { kubeconfig: "own" } } }),
+      passes,
+    ],
+    ["a new address for one of two entries", () => ({ entries: successor }), stops],
+    [
+      "the preview after a failed update",
+      () => ({ entries: successor, namespace: { delete: true } }),
+      needsRepair,
+    ],
+    ["a new address for a claim without a recorded cluster", () => ({ olds: { name: "claim" } }), stops],
     ["a retained namespace", () => ({ namespace: { retainOnDelete: true } }), passes],
     ["a namespace of another provider", () => ({ namespace: { provider: `${urn}-2::old` } }), passes],
     ["a confirmed move", () => ({ news: { clusterUid: "west" } }), passes],
@@ -121,6 +144,27 @@ describe("the namespace of a Kubernetes provider", () => {
       assert.match((await outputOf(run())).output, expected);
     });
   }
+
+  it("is described once, and only to a child that writes to a namespace through that provider", async () => {
+    await pulumi.runtime.setMocks({ newResource: () => ({ id: "a", state: {} }), call: () => ({}) });
+    const component = (providers: k8s.Provider[]) =>
+      new pulumi.ComponentResource("test:index:App", `app-${providers.length}`, {}, { providers });
+    const parent = component([new k8s.Provider("cluster", {})]);
+    const props = { kubernetes: {}, namespace: "shop" };
+    const [first, second] = [1, 2].map((): unknown => Object.values(newProviderInput(parent, props))[0]);
+    assert.ok(first instanceof Promise && first === second);
+    assert.deepEqual(
+      [
+        newProviderInput(parent, { kubernetes: {} }),
+        newProviderInput(parent, { namespace: "shop" }),
+        newProviderInput(component([]), props),
+        newProviderInput(undefined, props),
+      ],
+      [{}, {}, {}, {}],
+    );
+    await guardNamespace(new RunContext(), props, props);
+    await pulumi.runtime.disconnect();
+  });
 
   it("costs an unchanged run and a new resource no read of the state", async () => {
     const runs: Run[] = [
