@@ -5,18 +5,31 @@ import { breakingChanges, parseReport, type Report } from "./api/report";
 import { Checkout } from "./support/checkout";
 import { Fixtures } from "./support/fixtures";
 
+/** The breaks since the newest release, as `breakingChanges` words them. Each needs an upgrade step in the changelog. */
+const announcedBreaks: readonly string[] = [];
+
+/** State keys, and the names of annotations, tags and finalizers. */
+const storedFormat = /^(state|name):/;
+
 describe("the public API", function () {
   this.timeout(180_000);
+  const releases = Fixtures.all();
   let current: Report;
   before(async () => {
-    const providers = new Set(Fixtures.all().flatMap((fixtures) => fixtures.providers()));
+    const providers = new Set(releases.flatMap((fixtures) => fixtures.providers()));
     current = await describeApi(Checkout.current, [...providers]);
   });
 
-  for (const fixtures of Fixtures.all()) {
-    it(`has no breaking change since release ${fixtures.version}`, () => {
-      const released = parseReport(readReleasedApi(fixtures.version));
-      assert.deepEqual(breakingChanges(released, current), []);
+  for (const { version } of releases) {
+    it(`keeps the stored formats of release ${version}`, () => {
+      const stored = [...parseReport(readReleasedApi(version))].filter(([path]) => storedFormat.test(path));
+      assert.notEqual(stored.length, 0);
+      assert.deepEqual(breakingChanges(new Map(stored), current), []);
     });
   }
+
+  it("has only the announced breaks since the newest release", () => {
+    const released = parseReport(readReleasedApi(releases.at(-1)?.version ?? ""));
+    assert.deepEqual(breakingChanges(released, current), announcedBreaks);
+  });
 });
