@@ -10,7 +10,8 @@ import { withoutAllowed } from "./allowed";
 import { maxDescriptionMiB, readDescription } from "./description";
 import { categories, type Category } from "./finding";
 import { renderMarkdown } from "./markdown";
-import { PreviewError, readPreview } from "./preview";
+import { withoutConfiguredMoves } from "./left-data";
+import { PreviewError, readConfiguredPreview, readPreview } from "./preview";
 import { review } from "./review";
 
 /** The categories that fail a review without `--fail-on`. */
@@ -94,12 +95,16 @@ export const reviewCommand: Command = {
         readDescription(await readFileText(file, maxDescriptionMiB)),
       ),
     );
-    const steps = readPreview(...(await readStackSource(source, terminal, runPreview)));
+    const { steps, leaveData } = readConfiguredPreview(
+      ...(await readStackSource(source, terminal, runPreview)),
+    );
     const result = review(steps);
     const hasUnchanged = steps.some(({ op, type }) => op === "same" && !type.startsWith("pulumi:"));
     const hasOrder = steps.every(({ op, order }) => op !== "replace" || order !== undefined);
     if (source.file !== undefined && !(hasUnchanged && hasOrder)) terminal.err(incompleteWarning);
-    const matches = result.findings.filter(({ category }) => failOn.includes(category));
+    const matches = withoutConfiguredMoves(result.findings, steps, leaveData).filter(({ category }) =>
+      failOn.includes(category),
+    );
     const { left, problems } = withoutAllowed(matches, allow);
     const acceptance = descriptions.length === 0 ? undefined : acceptanceOf(descriptions, matches, left);
     const failing = left.filter((finding) => acceptance?.accepted.includes(finding) !== true);

@@ -1,5 +1,6 @@
 import { readStoredInputs, readStoredOutputs } from "../../provider/plugin/stored-state";
-import { isRecord, readList, readRecord } from "../../provider/util/values";
+import { LeaveData, leaveDataKey } from "../../provider/util/leave-data";
+import { isRecord, nonEmpty, readList, readRecord, readString } from "../../provider/util/values";
 import { checkJsonDepth, InputError } from "../input";
 import { nameOfUrn, typeOfUrn } from "./resources";
 
@@ -61,6 +62,14 @@ export class PreviewError extends InputError {}
  * @throws PreviewError if it is malformed or the preview failed.
  */
 export function readPreview(text: string, source: string): PlannedStep[] {
+  return readConfiguredPreview(text, source).steps;
+}
+
+/** Like {@link readPreview}, with the moves in the stack's configuration. */
+export function readConfiguredPreview(
+  text: string,
+  source: string,
+): { steps: PlannedStep[]; leaveData: LeaveData } {
   const document = parseJson(text, source);
   const failed = diagnosticErrors(document);
   if (failed.length === 0 && hasFailed(document, text)) failed.push(unexplainedFailure);
@@ -71,7 +80,8 @@ export function readPreview(text: string, source: string): PlannedStep[] {
   if (!Array.isArray(steps)) {
     throw new PreviewError(`${source} has no steps. Pass the complete output of pulumi preview --json.`);
   }
-  return mergeReplacements(steps.map((step) => readStep(step, source)));
+  const leaveData = new LeaveData(nonEmpty(readString(readRecord(document["config"])[leaveDataKey])));
+  return { steps: mergeReplacements(steps.map((step) => readStep(step, source))), leaveData };
 }
 
 const partsOfReplacement = ["create-replacement", "delete-replaced"];

@@ -1,5 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
+import type { BucketClassCopy } from "../../provider/models/claimed/binding-state";
+import { resolveInput } from "../../provider/pulumi/derive";
+import type { ProgramClaim } from "../../provider/resources/kubernetes/name-guard";
 import {
   customResource,
   guardName,
@@ -7,7 +10,8 @@ import {
   uidOf,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
-import type { DeletionArgs } from "./bucket-object";
+import { snapshotClass, type DeletionArgs } from "./bucket-object";
+import type { BucketClassValues } from "./class-object";
 import type { Source } from "./source";
 
 export interface ClaimParts {
@@ -24,6 +28,7 @@ export interface ClaimParts {
   readonly source: Source<unknown>;
   /** Checks the name that the program chose for the bucket. */
   readonly bucketGuard?: pulumi.Resource | undefined;
+  readonly bucketName?: pulumi.Input<string> | undefined;
 }
 
 export interface ClaimObject {
@@ -43,7 +48,14 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
   // A static claim has no deletion policy.
   const programPolicy =
     "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy);
-  const guard = guardName(scope, kind, { namespace, warnings, programPolicy, conflictingSidecar });
+  const programClaim = "existing" in source ? undefined : declaredClaim(scope, parts, source.bucketClass);
+  const guard = guardName(scope, kind, {
+    namespace,
+    warnings,
+    programPolicy,
+    programClaim,
+    conflictingSidecar,
+  });
   const object = customResource(scope, guard, {
     fields: { spec },
     immutable: spec,
@@ -52,4 +64,30 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
   });
   const claim = { namespace, name: guard.name, uid: uidOf(object) };
   return { object, claim, namespace: namespaceOf(object, namespace) };
+}
+
+/** A promise, so that the guard gets no dependencies. An output that fails reports its error elsewhere. */
+async function declaredClaim(
+  { installation }: ObjectScope,
+  { spec, bucketName }: ClaimParts,
+  bucketClass: BucketClassValues,
+): Promise<ProgramClaim> {
+  const valueOf = <Input>(input: Input) =>
+    resolveInput(input).then(
+      ({ value }) => value,
+      () => undefined,
+    );
+  const [className, protocols, name, copy] = await Promise.all([
+    valueOf(bucketClass.className),
+    valueOf(spec["protocols"] as pulumi.Input<string[]> | undefined),
+    valueOf(bucketName),
+    valueOf(snapshotClass(bucketClass) as pulumi.Input<BucketClassCopy>),
+  ]);
+  return {
+    model: installation.model,
+    className,
+    protocols,
+    bucketName: name,
+    bucketClass: copy?.secretParameters === true ? { ...copy, parameters: null } : copy,
+  };
 }

@@ -59,7 +59,13 @@ export interface ObjectScope extends NamedComponent {
 
 export interface GuardArgs extends Pick<
   NameGuardArgs,
-  "namespace" | "copied" | "conflictingSidecar" | "programPolicy" | "programGrant" | "changeWarning"
+  | "namespace"
+  | "copied"
+  | "conflictingSidecar"
+  | "programPolicy"
+  | "programClaim"
+  | "programGrant"
+  | "changeWarning"
 > {
   /** @default the scope's `objectName` */
   readonly name?: pulumi.Input<string>;

@@ -3,6 +3,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { dependenciesOf } from "../../provider/pulumi/derive";
 import { dependingOnlyOn, internalsOf, resourceWithUrn } from "../../provider/pulumi/sdk-workarounds";
+import { standsFor } from "../../provider/pulumi/outline/program";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { WorkloadAnchor } from "../../provider/resources/kubernetes/workload-anchor";
 import type { NamedComponent } from "./custom-resource";
@@ -45,6 +46,7 @@ export function publishAfter(
  */
 export function publishThroughUrn(component: pulumi.ComponentResource): Publish {
   const resource = resourceWithUrn(parentUrn({ parent: component }) ?? "");
+  standsFor(resource, component);
   return (output) => published(output, resource, sourcesIfMissing(output));
 }
 

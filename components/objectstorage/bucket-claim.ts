@@ -246,6 +246,7 @@ function directClaim(
   const { guard: bucketGuard, ...naming } = bucketNaming(scope, args);
   const claimObject = writeClaim(scope, {
     bucketGuard,
+    bucketName: naming.requestedBucketName,
     kind: bucketClaimKind,
     namespace,
     args,

@@ -1,4 +1,13 @@
-import { isUnknown, secretOutput, withoutNulls } from "../util/values";
+import {
+  canonical,
+  isRecord,
+  isUnknown,
+  readRecord,
+  secretOutput,
+  sha256,
+  withoutNulls,
+} from "../util/values";
+import { stringAt } from "./fields";
 
 /**
  * The cluster of a dynamic resource. Omitted fields are resolved on each call. Every resource stores its target,
@@ -59,4 +68,33 @@ export function targetOutput(target: KubernetesTarget | null | undefined): Kuber
   if (target === null || target === undefined) return null;
   const { kubeconfig, ...rest } = withoutNulls(target);
   return kubeconfig === undefined ? rest : { kubeconfig: secretOutput(kubeconfig), ...rest };
+}
+
+/**
+ * A digest of the settings that select a cluster. A kubeconfig is encrypted in the exported state, so a Secret that has
+ * one also stores this digest, by which other Secrets can be compared with it.
+ */
+export function settingsOf({ kubeconfig, context }: KubernetesTarget): string {
+  return sha256(canonical([kubeconfig, context]), 16);
+}
+
+/** The cluster of a resource in the exported state. */
+export interface StoredCluster {
+  readonly clusterUid: string | null;
+  /** `undefined` if it is encrypted as a whole. */
+  readonly target: KubernetesTarget | undefined;
+  /** The result of {@link settingsOf}. `undefined` if the settings are encrypted, and no run has recorded their digest. */
+  readonly settings: string | undefined;
+}
+
+/** @param outputs The decoded outputs of a resource in the exported state. */
+export function storedCluster(outputs: Readonly<Record<string, unknown>>): StoredCluster {
+  const stored = readRecord(outputs["kubernetes"]);
+  const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
+  const isReadable = target !== undefined && !isRecord(stored["kubeconfig"]);
+  return {
+    clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
+    target,
+    settings: stringAt(outputs, "__clusterSettings") ?? (isReadable ? settingsOf(target) : undefined),
+  };
 }

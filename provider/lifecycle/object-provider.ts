@@ -7,6 +7,8 @@ import { FailedResourceError } from "../pulumi/failed";
 import { type CompleteProvider, hosted } from "../pulumi/hosted";
 import type { DeepInput } from "../pulumi/resource";
 import type { RunContext } from "../run/context";
+import type { EmptyData } from "../run/data-moves";
+import { select } from "../util/select";
 import { errorText } from "../util/error-text";
 import { withSteps, type Operations } from "../pulumi/operations";
 import type { Identity } from "../run/resource-id";
@@ -27,6 +29,7 @@ interface ObjectResource<Inputs, Outputs, Known extends unknown[] = [], Step ext
   readonly references?: readonly (keyof Inputs)[];
   /** Validates the inputs and returns those to store. */
   check?(olds: Inputs, news: Inputs, failures: CheckFailures, ...known: Known): Inputs | Promise<Inputs>;
+  emptyData?: (checked: Inputs) => EmptyData | undefined;
   diff(
     id: string,
     olds: Outputs,
@@ -64,7 +67,10 @@ export function objectProviderWithSteps<Inputs extends ObjectInputs, Outputs ext
   },
 ): CompleteProvider<Inputs, Outputs> {
   const operations: Operations<Inputs, Outputs> = operationsOf(resource);
-  return hosted(ctx, withSteps(ctx, resource.identify, operations));
+  return hosted(ctx, {
+    ...withSteps(ctx, resource.identify, operations),
+    ...select(resource, ["emptyData"]),
+  });
 }
 
 function operationsOf<

@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { withProperties } from "../pulumi/failed";
 import { plainProperties } from "../util/values";
+import { coreOutline } from "./consumer-check";
 import { detailedDiff, type DetailedDiff } from "./detailed-diff";
 import { packReference, isPacked, unpackReference } from "./references";
 import { inputProblems, withoutNullMembers } from "./input-problems";
@@ -60,7 +61,8 @@ export async function check(
   const [before, after] = [inputsOf(kind, olds), plainProperties(given)];
   warnOfLostEnvironment(ctx, kind, name, before, after);
   const origin = kind.type === "Driver" ? {} : { origin: originOf(urn) };
-  const result = await kind.provider(ctx).check(before, { ...after, ...origin });
+  const outline = ["Bucket", "Deployment"].includes(kind.type) ? { outline: coreOutline(urn, after) } : {};
+  const result = await kind.provider(ctx).check(before, { ...after, ...origin, ...outline });
   const inputs = copyPropertySecrets(result.inputs ?? {}, given);
   return { inputs: kind.toProgram(inputs, news), failures: result.failures ?? [] };
 }

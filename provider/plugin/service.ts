@@ -8,6 +8,7 @@ import { plainProperties } from "../util/values";
 import { ReplaceWithGuard } from "./replace-with";
 import { NoOpReplacements } from "./no-op-replacements";
 import { ForwardedCalls } from "./forwarded-calls";
+import { ConsumerCheck } from "./consumer-check";
 import { EngineLog } from "./engine-log";
 import { kindOf } from "./kinds";
 import { fromStruct, toStruct } from "./properties";
@@ -107,6 +108,7 @@ export function providerService(
   let components: Promise<Components> | undefined;
   const previewed = new Map<string, unknown>();
   const noOpReplacements = new NoOpReplacements(ctx);
+  const consumers = new ConsumerCheck(ctx, previewed);
   const replaceWith = new ReplaceWithGuard(ctx);
   ctx.log.redirect(log.show);
   return {
@@ -164,6 +166,7 @@ export function providerService(
         fromStruct(request.getOlds()),
         fromStruct(request.getNews()),
       );
+      await consumers.checkAccess(request.getUrn(), inputs);
       const reported = failures.map(({ property, reason }) =>
         new messages.CheckFailure().setProperty(property).setReason(reason),
       );
@@ -253,7 +256,7 @@ export function providerService(
 
     construct: unary((request: messages.ConstructRequest) =>
       (components ??= forwarded.attract().then(() => loadComponents(engineAddress() ?? "", previewed)))
-        .then((loaded) => loaded.construct(request))
+        .then((loaded) => consumers.during(request, () => loaded.construct(request)))
         .catch((error: unknown) => {
           // A bug's stack trace goes into the reply. The engine drops that if the call failed because the run ended.
           if (isExpected(error) || !(error instanceof Error)) throw error;

@@ -68,11 +68,15 @@ function inheritedAliases(
   if (parent === undefined) return [];
   const prefix = placementOf(parent).name;
   return aliasesOf(parent).map((alias) =>
-    pulumi.all([alias, name]).apply(([former, own]) => {
-      const renamed = own.startsWith(prefix) ? nameIn(former) + own.slice(prefix.length) : own;
-      return pulumi.createUrn(renamed, type, former);
-    }),
+    pulumi
+      .all([alias, name])
+      .apply(([former, own]) => pulumi.createUrn(inheritedName(own, prefix, former), type, former)),
   );
+}
+
+/** The name that Pulumi assumes a child to have had under an alias of its parent. */
+export function inheritedName(name: string, parentName: string, parentAlias: string): string {
+  return name.startsWith(parentName) ? nameIn(parentAlias) + name.slice(parentName.length) : name;
 }
 
 function nameIn(urn: string): string {

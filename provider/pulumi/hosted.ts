@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import { unusedAliasesInput } from "../util/alias-option";
 import { exitWithEngine, engineAddress, hostEngineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
 import type { Aliased } from "./aliased";
@@ -7,7 +8,8 @@ import { rejectSourceChange } from "./app-source";
 import { checkClusterConflict } from "./cluster-conflict";
 import { withProperties } from "./failed";
 import { hasHidden } from "./internal-properties";
-import { recordUnusedAliases, withoutUnusedAliases } from "./late-alias";
+import { recordUnusedAliases } from "./late-alias";
+import { checkData } from "./left-data";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { raiseProgramStop } from "./program-stop";
 import { withReplaceWithAdvice } from "./replace-with-advice";
@@ -15,6 +17,7 @@ import { warnOfDeletedNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { plainProperties, readRecord, readString, sameValue, withoutNulls } from "../util/values";
+import { moveNotesInput, type EmptyData, type Outline } from "../run/data-moves";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
 import { replacesOnChangesInput, showingChanges } from "./shown-changes";
@@ -26,7 +29,10 @@ type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs,
 export type CompleteProvider<Inputs, Outputs> = Required<
   Omit<ResourceProvider<Inputs, Outputs>, "configure">
 > &
-  Pick<ResourceProvider<Inputs, Outputs>, "configure">;
+  Pick<ResourceProvider<Inputs, Outputs>, "configure"> & {
+    /** For a resource with data: what its create would provide, unless it adopts existing data. */
+    emptyData?(checked: Inputs): EmptyData | undefined;
+  };
 
 /**
  * Adapts a provider to Pulumi's host. Passes the stack's configuration to the cluster pool, decodes and encodes the
@@ -94,9 +100,12 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         const before = readInputs(olds);
         const checked = withoutNulls(checkedInputs(news, before));
         raiseProgramStop(checked);
-        const { aliased } = checked as { aliased?: Aliased };
-        Reflect.deleteProperty(checked, "aliased");
-        Reflect.deleteProperty(checked, replacesOnChangesInput);
+        const { aliased, outline } = checked as { aliased?: Aliased; outline?: Outline };
+        for (const input of ["aliased", "outline", replacesOnChangesInput])
+          Reflect.deleteProperty(checked, input);
+        const notes =
+          Object.keys(before).length === 0 ? undefined : readRecord(Reflect.get(olds, moveNotesInput));
+        if (outline) ctx.moves.record(outline, notes ?? {});
         if (aliased) ctx.state.name = aliased.stack;
         // The children of a component all report its URN.
         if (aliased && !ctx.state.declared.get(aliased.urn)?.namesNewData)
@@ -112,14 +121,20 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         ctx.identity.recordInputs(checked);
         const { inputs, ...result } = await provider.check(before, checked);
         if (inputs === undefined) return result;
-        return {
-          ...result,
-          inputs: storeInputs({ ...inputs, ...recordUnusedAliases(ctx, aliased, before) }),
+        const moves =
+          outline && !result.failures?.length
+            ? await checkData(ctx, outline, provider.emptyData?.({ ...checked, ...inputs }), notes)
+            : {};
+        const stored = {
+          ...recordUnusedAliases(ctx, aliased, before),
+          ...(Object.keys(moves).length > 0 && { [moveNotesInput]: moves }),
         };
+        return { ...result, inputs: storeInputs({ ...inputs, ...stored }) };
       }),
     diff: (id, olds, news) => call(ctx, news, () => provider.diff(id, readState(olds), readInputs(news))),
     create: (inputs) =>
       call(ctx, inputs, async ({ storeOutputs }) => {
+        ctx.moves.beginCreate();
         const { outs, ...result } = await provider.create(readInputs(inputs));
         return { ...result, ...(outs === undefined ? {} : { outs: storeOutputs(outs) }) };
       }),
@@ -151,8 +166,11 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
   };
 }
 
+/** Hides the inputs that this file adds from the provider, so that they cause no diff. */
 function readInputs<Inputs extends object>(inputs: Inputs): Inputs {
-  return withoutUnusedAliases(decodeState(inputs));
+  const decoded = decodeState(inputs);
+  for (const input of [unusedAliasesInput, moveNotesInput]) Reflect.deleteProperty(decoded, input);
+  return decoded;
 }
 
 function readState<State extends object>(state: State): State {

@@ -23,6 +23,7 @@ const internal: ReadonlySet<string> = new Set([
   "nameComputed",
   "objects",
   "origin",
+  "outline",
   "ownDeletionPolicy",
   "owner",
   "parent",

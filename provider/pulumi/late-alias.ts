@@ -1,8 +1,8 @@
 // DATA-016: if a failed update has already created a resource under its new name, Pulumi ignores an alias that is added
 // afterwards, and removes the old resource. Neither a preview nor a provider call shows that the alias was ignored.
 import type { RunContext } from "../run/context";
-import { unusedAliasesInput } from "../util/alias-option";
-import { withCode } from "../util/errors";
+import { returnByRename, unusedAliasesInput } from "../util/alias-option";
+import { CosiError, withCode } from "../util/errors";
 import { belowStack, childUrn, isOwnComponentUrn, splitUrn } from "../util/type-token";
 import { readRecord, readString } from "../util/values";
 import type { Aliased } from "./aliased";
@@ -28,13 +28,6 @@ function firstUrnOf(olds: Readonly<Record<string, unknown>>, urn: string): strin
   if (isOwnComponentUrn(parent)) return belowStack(parent);
   const type = splitUrn(urn)[0].split("$").at(-1) ?? "";
   return childUrn(parent, type, readString(olds["logicalName"]));
-}
-
-/** Hides the result of {@link recordUnusedAliases} from a provider. */
-export function withoutUnusedAliases<Inputs extends object>(inputs: Inputs): Inputs {
-  const copy = { ...inputs };
-  Reflect.deleteProperty(copy, unusedAliasesInput);
-  return copy;
 }
 
 /** An alias that Pulumi has ignored. Both URNs are below the stack. */
@@ -65,26 +58,34 @@ function aliasesAmong(ctx: RunContext, names: readonly string[]): LateAlias[] {
 }
 
 /**
- * Call after data was retained. The old resource has left the state, so only an adoption returns to its data.
+ * Call before a resource with retained data is removed. It is still in the state, so its name can return to the data.
  *
+ * @param names The ID of the data, followed by its other names.
  * @param adoption The edit that adopts the data, as an instruction.
+ * @throws CosiError if a resource has an alias for it, unless `cosi:leaveData` has that move.
  */
-export async function warnOfLateAlias(
+export async function rejectLateAlias(
   ctx: RunContext,
   firstUrn: string,
-  { noun, id, adoption }: { readonly noun: string; readonly id: string; readonly adoption: string },
+  { noun, names, adoption }: { noun: string; names: readonly [string, ...unknown[]]; adoption: string },
 ): Promise<void> {
+  const [id] = names;
   const [suspected] = aliasesAmong(ctx, [firstUrn]);
-  const isUnknown = suspected !== undefined && (await ctx.state.read()) === undefined;
-  const late = isUnknown ? suspected : await findLateAlias(ctx, firstUrn);
-  if (late === undefined) return;
-  const cause = isUnknown
-    ? `may have had no effect. That could not be checked, because ${ctx.state.failure}. If an earlier update ` +
-      `created that resource without the alias, it has another ${noun}, which started empty.`
-    : `has no effect, because an earlier update created that resource without it. The resource has another ${noun}, ` +
-      "which started empty.";
-  const text =
-    `The alias "${late.alias}" of "${late.urn}" ${cause} To return to the data in ${id}, first save anything ` +
-    `written since. Then ${adoption}. Finally, run pulumi up.`;
-  ctx.log.warn(noun, id, withCode("RetainedData", text));
+  if (suspected !== undefined && (await ctx.state.read()) === undefined) {
+    const text =
+      `The alias "${suspected.alias}" of "${suspected.urn}" may have had no effect. That could not be checked, because ` +
+      `${ctx.state.failure}. If an earlier update created that resource without the alias, it has another ${noun}, which ` +
+      `started empty. To return to the data in ${id}, first save anything written since. Then ${adoption}. Finally, run pulumi up.`;
+    ctx.log.warn(noun, id, withCode("RetainedData", text));
+    return;
+  }
+  const late = await findLateAlias(ctx, firstUrn);
+  const successor = splitUrn(late?.urn ?? "::")[1];
+  if (late === undefined || ctx.moves.leaveData.accepts(names, [successor])) return;
+  throw new CosiError(
+    "DataLeftBehind",
+    `"${late.alias}" is an alias of "${late.urn}", but an earlier update created that resource without it, so Pulumi ` +
+      `ignores it. The resource has another ${noun}, which started empty, and the data is still in ${id}. ` +
+      `${returnByRename(late.alias)}. To adopt the ${noun} instead, ${adoption}. ${ctx.moves.leaveData.advice(id, successor)}`,
+  );
 }

@@ -24,6 +24,7 @@ export function renamed<Inputs extends object, Outputs extends object>(
   };
   return {
     ...provider,
+    emptyData: (checked) => provider.emptyData?.(inputs(checked)),
     check: async (olds, news) => {
       const { inputs: checked, ...result } = await provider.check(inputs(olds), inputs(news));
       return { ...result, ...(checked === undefined ? {} : { inputs: toPublic(checked) }) };

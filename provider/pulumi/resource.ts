@@ -5,6 +5,7 @@ import { conflictInput } from "./cluster-conflict";
 import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately } from "./internal-properties";
+import { outlineInput } from "./outline/program";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { inheritedStopInput } from "./program-stop";
@@ -64,7 +65,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
         aliasedInput(resource, namesNewData),
       ),
     };
-    const inputs = programInputs({ ...props, ...aliased }, ignoredInternally(opts ?? {}));
+    const outline = outlineInput({ type, props, holdsData });
+    const inputs = programInputs({ ...props, ...aliased, ...outline.input }, ignoredInternally(opts ?? {}));
     checkInstallation(`${type} ${name}`);
     const token = `${dynamicPrefix}${module}:${type}`;
     const restoreTraceSettings = saveTraceSettings();
@@ -88,6 +90,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     }
     requirePrivateFields(this, opts?.parent !== undefined);
     constructed?.(this);
+    outline.constructed(this);
     completeMockedOutputs(this, `${module}:${type}`, name, props);
     completePreviewOutputs(this, inputs);
     for (const property of Object.keys(props).filter(isStoredSeparately)) {

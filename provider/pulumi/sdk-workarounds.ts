@@ -259,9 +259,21 @@ export function typeToken(resource: pulumi.Resource): string {
   return fieldsOf(resource).__pulumiType ?? "unknown";
 }
 
-/** The number of transformations that apply to a resource, including those of its ancestors and of the stack. */
+/** The transformations of {@link observeResources}, which change nothing. */
+const observers = new WeakSet<pulumi.ResourceTransformation>();
+
+/** Calls `observer` for each resource that the program goes on to declare as a child of `parent`, and for their children. */
+export function observeResources(observer: pulumi.ResourceTransformation, parent: pulumi.Resource): void {
+  observers.add(observer);
+  const own = fieldsOf(parent).__transformations ?? [];
+  if (own.includes(observer)) return;
+  if (parent === pulumi.runtime.getStackResource()) pulumi.runtime.registerStackTransformation(observer);
+  else own.push(observer);
+}
+
+/** The number of transformations that can change a resource, including those of its ancestors and of the stack. */
 export function transformationCount(resource: pulumi.Resource): number {
-  return fieldsOf(resource).__transformations?.length ?? 0;
+  return fieldsOf(resource).__transformations?.filter((each) => !observers.has(each)).length ?? 0;
 }
 
 /**
@@ -298,7 +310,8 @@ export function wrapTransformations(
   const list = fieldsOf(resource).__transformations ?? [];
   for (const [index, own] of list.entries())
     // Children inherit the list.
-    if (index > 0) list[index] = (args) => (args.resource === resource ? wrap(own) : own)(args);
+    if (index > 0 && !observers.has(own))
+      list[index] = (args) => (args.resource === resource ? wrap(own) : own)(args);
 }
 
 /**

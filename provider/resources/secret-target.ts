@@ -5,7 +5,7 @@ import { hasNewIdentifier, secretMoveAdvice } from "../kubernetes/cluster-move";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { requireNamespace } from "../kubernetes/missing-namespace";
 import { describe, secretKind } from "../kubernetes/object";
-import type { KubernetesTarget, SecretTarget } from "../kubernetes/target";
+import { settingsOf, type KubernetesTarget, type SecretTarget } from "../kubernetes/target";
 import type { WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { DriverResource } from "../run/resource-id";
@@ -13,7 +13,6 @@ import type { StoredSecret } from "../run/stack-state";
 import type { History } from "../run/steps";
 import { withCode } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
-import { canonical, sha256 } from "../util/values";
 
 /**
  * The cluster in which a Secret belongs. `like` is another component's Secret from which that was inferred. A string is
@@ -121,11 +120,11 @@ async function clusterInState(
   );
   const own = staying.find((secret) => ctx.state.isOfComponent(secret, component));
   if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
-  const others = staying.filter((secret) => storedSettingsOf(secret) === settingsOf(target));
+  const others = staying.filter((secret) => secret.settings === settingsOf(target));
   const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
   if (others.length === 0) {
     const mayDisagree = (secret: StoredSecret) =>
-      storedSettingsOf(secret) === undefined &&
+      secret.settings === undefined &&
       (secret.clusterUid === null || secret.clusterUid !== client.clusterUid);
     return typeof target.kubeconfig === "string" && staying.some(mayDisagree)
       ? "the state has only the encrypted kubeconfig of older Secrets. `pulumi refresh` makes it comparable"
@@ -135,14 +134,6 @@ async function clusterInState(
   return others.every(({ clusterUid }) => (clusterUid ?? like.clusterUid) === like.clusterUid)
     ? { clusterUid: like.clusterUid, like }
     : "the Secrets with these cluster settings are in several clusters";
-}
-
-/**
- * A digest of the settings that select a cluster. A kubeconfig is encrypted in the exported state, so a Secret that has
- * one also stores this digest, by which other Secrets can be compared with it.
- */
-export function settingsOf({ kubeconfig, context }: KubernetesTarget): string {
-  return sha256(canonical([kubeconfig, context]), 16);
 }
 
 export function otherClusterError(
@@ -155,12 +146,4 @@ export function otherClusterError(
     `${subject} belongs in the cluster ${expected}, but the API server ${client.server} is the ` +
       `cluster ${client.clusterUid ?? ""}. ${secretMoveAdvice(client.clusterUid ?? undefined)}`,
   );
-}
-
-/**
- * The digest of a stored Secret's cluster settings. `undefined` if they are encrypted, and no run has recorded their
- * digest.
- */
-function storedSettingsOf({ recordedSettings, target, isTargetReadable }: StoredSecret): string | undefined {
-  return recordedSettings ?? (target !== undefined && isTargetReadable ? settingsOf(target) : undefined);
 }

@@ -9,6 +9,7 @@ import { AccessRecords, type DeclaredGrant, type KeyTrial } from "./access-recor
 import { ResourceRecords } from "./resource-records";
 import { Restarts } from "./restarts";
 import type { RetainedSearch } from "./retained-search";
+import { DataMoves } from "./data-moves";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers } from "./drivers";
 import { ObjectUsage } from "./object-usage";
@@ -69,6 +70,7 @@ export class RunContext {
   // What the program declares and `diff` has planned, for the calls that do not receive it.
   readonly records = new ResourceRecords(this.steps, this.state);
   readonly accesses = new AccessRecords(this.steps, this.state);
+  readonly moves = new DataMoves();
   readonly restarts = new Restarts();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** For each ObjectBucketClaim that is not replaced, by its bucket's name: how the update changes the bucket's parameters. */

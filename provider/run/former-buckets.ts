@@ -9,6 +9,8 @@ export interface FormerBucket {
   readonly name: string;
   /** A digest of the claim's inputs at that time. */
   readonly inputs: string;
+  /** The name of its class. Absent before 0.12.0. */
+  readonly className?: string;
 }
 
 /** A claim, with the inputs whose change replaces it. */
@@ -48,7 +50,10 @@ export class FormerBuckets {
     name: string | undefined,
     earlier: readonly FormerBucket[] = [],
   ): void {
-    const own = name === undefined ? undefined : { name, inputs: digestOf(claim) };
+    const own =
+      name === undefined
+        ? undefined
+        : { name, inputs: digestOf(claim), ...(claim.bucketClass && { className: claim.bucketClass.name }) };
     // The record follows an alias. Only a claim whose policy is in the program has one.
     this.#claims.set(this.records.ofClaim(claim) ?? claim.resource, {
       buckets: [...(own ? [own] : []), ...earlier.filter((each) => each.name !== name)].slice(
@@ -59,9 +64,19 @@ export class FormerBuckets {
     });
   }
 
-  /** True if the bucket belongs to a claim that remembers its buckets. */
-  has(name: string): boolean {
-    return [...this.#claims.values()].some(({ buckets }) => buckets.some((each) => each.name === name));
+  /**
+   * True if the replacement of a claim may get one of the claim's former buckets.
+   *
+   * @param next `undefined` if the new claim's class is not known yet.
+   */
+  mayReturn(
+    buckets: readonly FormerBucket[] = [],
+    next: ReplaceableClaim | undefined,
+    { bucketName, policy }: { readonly bucketName: string | undefined; readonly policy: string | undefined },
+  ): boolean {
+    if (bucketName !== undefined) return buckets.some(({ name }) => name === bucketName);
+    if (buckets.length === 0 || policy === "Delete") return false;
+    return next === undefined || formerBucketOf(next, buckets) !== undefined;
   }
 
   /** The outputs that a new claim stores. */

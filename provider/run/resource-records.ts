@@ -29,6 +29,28 @@ export interface ClaimChange {
   readonly keepsBucket?: boolean;
 }
 
+/** A claim with a class, as the program declares it. The fields that a preview does not know are absent. */
+export interface DeclaredClaim {
+  readonly className?: string | undefined;
+  readonly protocols?: readonly string[] | undefined;
+  /** The name that the program chose for its bucket. */
+  readonly bucketName?: string | undefined;
+  /** The class's values, without secret parameters. */
+  readonly bucketClass?: object | undefined;
+}
+
+/** A change of the program that gives a claim a new, empty bucket. */
+export interface ClaimWithNewData {
+  /** Names the claim. */
+  readonly subject: string;
+  /** The inputs that have changed. */
+  readonly causes: readonly string[];
+  /** The name of the new bucket, unless it is generated. */
+  readonly name: string | undefined;
+  /** The claim's name in the program, followed by its name in the state. */
+  readonly resourceNames: readonly [string, string];
+}
+
 /** What this run has learned about one bucket or claim. Only {@link ResourceRecords} changes it. */
 export type ResourceRecord = Readonly<Entry>;
 
@@ -51,6 +73,8 @@ interface Entry {
   replacement?: { readonly isReleased: boolean };
   /** The program has declared the bucket of this claim. */
   hasBucket?: boolean;
+  /** The claim that a replacement would create. */
+  next?: DeclaredClaim & { readonly namespace: string; readonly name: string; readonly resource: string };
 }
 
 /** One record for each bucket and claim. A bucket's record belongs to its {@link History}, which follows aliases. */
@@ -59,6 +83,7 @@ export class ResourceRecords {
   readonly unusedAliases = new Map<string, readonly string[]>();
   readonly #records = new Map<History | string, Entry>();
   readonly #claimChanges = new Map<string, ClaimChange>();
+  readonly #claimsWithNewData = new Map<string, ClaimWithNewData>();
 
   constructor(
     private readonly steps: Steps,
@@ -95,6 +120,11 @@ export class ResourceRecords {
     else this.#index(claimKey(claim), record);
   }
 
+  /** Records the object and the class of a claim. Call it after {@link declareClaim}. */
+  declareNextClaim(next: NonNullable<Entry["next"]>): void {
+    this.#at(next.resource).next = next;
+  }
+
   /** Records the program's `protectData` for a claim's binding. */
   declareProtection(
     claim: Parameters<ResourceRecords["ofBinding"]>[0],
@@ -120,6 +150,15 @@ export class ResourceRecords {
 
   changeOfClaim(kind: string, stored: ClaimIdentity): ClaimChange | undefined {
     return this.#claimChanges.get(kind + claimKey(stored));
+  }
+
+  /** Records, for the `diff` of its bucket, that the program gives a claim in the state a new, empty bucket. */
+  planNewData(kind: string, stored: ClaimIdentity, change: ClaimWithNewData): void {
+    this.#claimsWithNewData.set(kind + claimKey(stored), change);
+  }
+
+  newDataOfClaim(kind: string, stored: ClaimIdentity): ClaimWithNewData | undefined {
+    return this.#claimsWithNewData.get(kind + claimKey(stored));
   }
 
   /** Records, for its accesses, that a bucket is replaced by one that is created first. */

@@ -5,12 +5,13 @@ import { promisify } from "node:util";
 import { decideDeletion, mayLoseData, storedFacts } from "../deletion/decision";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { pathOf, type ObjectReference } from "../kubernetes/object";
-import type { KubernetesTarget } from "../kubernetes/target";
+import { storedCluster, type StoredCluster } from "../kubernetes/target";
 import { decodeState } from "../pulumi/state-properties";
 import { engineAddress } from "../util/host-process";
 import { findRunningCli } from "../util/running-cli";
 import { belowStack, childUrn, isOwnComponentUrn, isOwnDynamicType } from "../util/type-token";
 import { isRecord, readRecord } from "../util/values";
+import { DataGraph } from "./stored-data";
 
 const exportTimeoutMs = 120_000;
 
@@ -37,6 +38,7 @@ export class StackState {
   /** False for a context that Pulumi does not call, which has no stack. */
   exists = false;
   #resources: Promise<unknown[] | undefined> | undefined;
+  #parsed: readonly [unknown[], ExportedState] | undefined;
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
 
   /**
@@ -46,7 +48,9 @@ export class StackState {
    */
   async read(): Promise<ExportedState | undefined> {
     const resources = await this.resources();
-    return resources && new ExportedState(resources);
+    if (resources === undefined) return undefined;
+    if (this.#parsed?.[0] !== resources) this.#parsed = [resources, new ExportedState(resources)];
+    return this.#parsed[1];
   }
 
   /**
@@ -148,19 +152,12 @@ export interface StoredResource {
 }
 
 /** A Secret that this package has written. */
-export interface StoredSecret extends ObjectReference {
+export interface StoredSecret extends ObjectReference, StoredCluster {
   readonly namespace: string;
   /** The URN of its component, below the stack. */
   readonly component: string;
   /** The program has no `secretName`. */
   readonly isDefaultName: boolean;
-  readonly clusterUid: string | null;
-  /** `undefined` if it is encrypted as a whole. */
-  readonly target: KubernetesTarget | undefined;
-  /** False if the target or its kubeconfig is encrypted. */
-  readonly isTargetReadable: boolean;
-  /** The digest of the kubeconfig and the context, if a run has recorded it. */
-  readonly recordedSettings: string | null;
 }
 
 /** The entries around the Secret of an app component. */
@@ -178,6 +175,7 @@ const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Relea
 /** The parsed output of `pulumi stack export`. Its secrets may be encrypted, and then read as absent. */
 export class ExportedState {
   readonly #entries: readonly Entry[];
+  #data: DataGraph | undefined;
 
   constructor(resources: readonly unknown[]) {
     this.#entries = resources.map(parseEntry);
@@ -185,6 +183,15 @@ export class ExportedState {
 
   get isEmpty(): boolean {
     return this.#entries.length === 0;
+  }
+
+  /** The buckets and databases with their users, without those that a replacement has released. */
+  data(): DataGraph {
+    return (this.#data ??= new DataGraph(
+      this.#entries
+        .filter(({ isPendingDelete, isPendingReplacement }) => !isPendingDelete && !isPendingReplacement)
+        .map((entry) => ({ ...entry, outputs: decodeState(entry.outputs) })),
+    ));
   }
 
   /** True if any resource has this Pulumi ID. For a bucket or a database, that is the name sent to the driver. */
@@ -364,17 +371,12 @@ export class ExportedState {
       .filter((entry) => isOwnSecret(entry) && !entry.isPendingDelete)
       .map(({ parent, outputs: encoded }) => {
         const outputs = decodeState(encoded);
-        const stored = readRecord(outputs["kubernetes"]);
-        const target: KubernetesTarget | undefined = "ciphertext" in stored ? undefined : stored;
         return {
           namespace: stringAt(outputs, "namespace") ?? "",
           name: stringAt(outputs, "name") ?? "",
           component: belowStack(parent),
           isDefaultName: outputs["isDefaultName"] === true,
-          clusterUid: stringAt(outputs, "clusterUid") ?? stringAt(stored, "clusterUid"),
-          target,
-          isTargetReadable: target !== undefined && !isRecord(stored["kubeconfig"]),
-          recordedSettings: stringAt(outputs, "__clusterSettings"),
+          ...storedCluster(outputs),
         };
       });
   }

@@ -63,3 +63,14 @@ export function nameInputOf(parent: unknown): string {
   if (isAppDatabaseUrn(parent)) return "databaseName";
   return isAppBucketUrn(parent) ? "bucketName" : "name";
 }
+
+/** True for the URN, below the stack, of one of this package's components or resources. */
+export function isOwnUrn(urn: string): boolean {
+  return isOwnComponentUrn(urn) || isOwnDynamicType(splitUrn(urn)[0].split("$").at(-1) ?? "");
+}
+
+/** Names a resource in a message, such as `AppBucket photos`. The URN is complete or below the stack. */
+export function describeUrn(urn: string): string {
+  const [type, name] = splitUrn(belowStack(urn));
+  return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
+}

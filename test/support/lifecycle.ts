@@ -1,5 +1,8 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { FailedResourceError } from "../../provider/pulumi/failed";
+import { errorText } from "../../provider/util/error-text";
+import { printedMove } from "./leave-data";
+import { configureMoves } from "./run";
 
 type Provider<I, O> = pulumi.dynamic.ResourceProvider<I, O>;
 
@@ -107,4 +110,10 @@ export async function printed(action: () => Promise<unknown>): Promise<string[]>
     process.stdout.write = write;
   }
   return lines;
+}
+
+/** Expects `DataLeftBehind` from an action, configures the move that the error prints, and repeats the action. */
+export async function leavingData<Result>(action: () => Promise<Result>): Promise<Result> {
+  configureMoves(printedMove(await action().then(() => "The action succeeded.", errorText)));
+  return action();
 }

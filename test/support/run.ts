@@ -11,6 +11,16 @@ const earlierPools: DriverPool[] = [];
 export function beginRun(): void {
   earlierPools.push(ctx.connections);
   ctx = new RunContext();
+  configureMoves({});
+}
+
+let moves: Record<string, string> = {};
+
+/** Adds entries to `cosi:leaveData`, as a program passes it, for this run and the test's later ones. */
+export function configureMoves(added: Readonly<Record<string, string>>): void {
+  moves = { ...moves, ...added };
+  const outline = { urns: [], leaveData: JSON.stringify(moves), declared: "", consumers: [], secrets: [] };
+  ctx.moves.record(outline, {});
 }
 
 /** Closes the driver connections of all runs and stops their drivers. */
@@ -29,5 +39,9 @@ export function inCurrentRun<Inputs, Outputs>(
 if (typeof before === "function") {
   before(function () {
     for (const suite of this.test?.parent?.suites ?? []) suite.afterAll(beginRun);
+  });
+  afterEach(() => {
+    moves = {};
+    configureMoves({});
   });
 }

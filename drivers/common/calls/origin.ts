@@ -18,21 +18,25 @@ export function currentOrigin(): string {
 
 const retainedByThisStack = "an earlier deployment of this stack retained it";
 
-/** A stack gets a new owner ID after `destroy`, so only the origin shows that the data was the caller's. */
-function isRetainedByCaller(origin: string, policy: string | undefined): boolean {
-  return policy === "Released" && isSameStack(parseOrigin(origin), parseOrigin(currentOrigin()));
+/** A stack gets a new owner ID after `destroy` and with a new Driver, so only the origin shows that the data is its own. */
+function isOfCallersStack(origin: string): boolean {
+  return isSameStack(parseOrigin(origin), parseOrigin(currentOrigin()));
 }
 
 /** The cause of the error for a name whose record has another owner. */
 export function otherOwnerCause(origin = "", policy?: string): string {
-  return isRetainedByCaller(origin, policy)
-    ? `it already exists, because ${retainedByThisStack}`
-    : `it belongs to another owner, such as another Pulumi stack${originClause(origin, policy)}`;
+  if (!isOfCallersStack(origin))
+    return `it belongs to another owner, such as another Pulumi stack${originClause(origin, policy)}`;
+  if (policy === "Released") return `it already exists, because ${retainedByThisStack}`;
+  return (
+    `it belongs to another owner: a stack with this stack's name declared it with another Driver. If you renamed or moved ` +
+    "resources without aliases, revert that, run pulumi up, and repeat the change with aliases on the Driver and its resources"
+  );
 }
 
 /** Ends the error for a taken name with the stack that its record names. Empty if it names none. */
 export function originClause(origin = "", policy?: string): string {
-  if (isRetainedByCaller(origin, policy)) return `, and ${retainedByThisStack}`;
+  if (policy === "Released" && isOfCallersStack(origin)) return `, and ${retainedByThisStack}`;
   const { project, stack } = parseOrigin(origin);
   if (project === undefined || stack === undefined) return "";
   const verb = policy === "Released" ? "released it and retained its data" : "declared it";

@@ -12,7 +12,7 @@ export class OtherOwnerError extends DriverError {
     readonly owner: string,
   ) {
     const subject = object === "account" ? `account ${quote(id)}` : quote(id);
-    super("failed-precondition", `${subject} belongs to another owner, such as another Pulumi stack`);
+    super("failed-precondition", `${subject} belongs to another owner`);
   }
 }
 

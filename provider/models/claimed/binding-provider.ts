@@ -27,6 +27,7 @@ import {
 import { bucketObjectDrift, deleteBucketObject, writeBucketObject } from "./bucket-object";
 import { requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
+import { planNewData } from "./declared-claim";
 import { isUnbound, requireNoOtherBucket, requireUnusedName } from "./named-bucket";
 import { clearReservation, requireBindable, reserveBucket } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
@@ -174,6 +175,7 @@ export function bindingProvider<Own extends object>(
 
     async diff(_id, olds, news) {
       recordBucket("diff", olds);
+      planNewData(ctx, kind.apiOf(olds), olds, replaceable);
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       // The whole class is unknown if Pulumi deletes the source of one field first, such as that of its policy.
       if (!isUnknown(news.bucketClass) && !sameValue(olds.bucketClass?.name, news.bucketClass?.name))

@@ -160,7 +160,7 @@ export function recordBucket(
   ctx.formerBuckets.record(call, replaceable(olds), name, olds.formerBuckets);
 }
 
-function replaceable(claim: ClaimInputs): ReplaceableClaim {
+export function replaceable(claim: ClaimInputs): ReplaceableClaim {
   const { kubernetes, namespace, name, resource, storageClass: bucketClass } = claim;
   const spec = [claim.driverName, claim.additionalConfig ?? {}, claim.bucketName ?? ""];
   return { kind: objectBucketClaimKind.kind, kubernetes, namespace, name, resource, bucketClass, spec };

@@ -60,6 +60,7 @@ import {
 } from "./claim-state";
 import { claimProblems } from "./claim-validation";
 import { brownfieldBucketOf, operatorProvisionerProblem, type ClaimClass } from "./class-parameters";
+import { emptyDataOf, planNewData } from "./empty-data";
 import { claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
 import { objectBucketNameOf } from "./names";
 import { readClaim } from "./records";
@@ -153,6 +154,8 @@ export function createProvider(ctx: RunContext) {
       return inputs;
     },
 
+    emptyData: emptyDataOf,
+
     async diff(id, olds, news) {
       const replaces: string[] = identityChanges(olds, news, ["namespace", "name"]);
       if (!isUnknown(news.storageClassName) && olds.storageClassName !== news.storageClassName) {
@@ -190,6 +193,7 @@ export function createProvider(ctx: RunContext) {
       if (replaces.length === 0 && !known.isExisting) predictParameters(ctx, known.bucket, olds, news);
       const change = { inputs: replaces, keepsBucket: asksForSameBucket(known, olds, news) };
       ctx.records.planClaimChange(objectBucketClaimKind.kind, olds, change);
+      if (replaces.length > 0) planNewData(ctx, known, olds, news, replaces);
       const compared = [
         "owner",
         // An adopted claim's metadata is not written.

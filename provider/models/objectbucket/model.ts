@@ -2,12 +2,8 @@ import type { Model } from "../../lifecycle/model";
 import { ClaimAccessHooks, claimSecretHooks } from "./access-hooks";
 import { ClaimBucketHooks } from "./bucket-hooks";
 import { crds } from "./crds";
+import { adoption } from "./empty-data";
 import { finalizer, objectBucketClaimKind } from "./kinds";
-
-/** A claim adopts a bucket by its name, which some drivers do not use as its ID. */
-function adoption(id: string, name = id): string {
-  return `set bucketName: ${JSON.stringify(name)} and onExistingBucket: "adopt" on the claim, and remove any generateBucketName`;
-}
 
 export function createModel(): Model {
   return {

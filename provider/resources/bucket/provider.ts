@@ -8,6 +8,7 @@ import { identifyBucket } from "../../run/resource-id";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretTarget } from "../secret-target";
 import { read } from "./lifecycle";
+import { emptyDataOf } from "./planning/empty-data";
 import { check, diff } from "./planning/plan";
 import { withFormerAdoptions } from "./removing/former-adopters";
 import { withDeleteAdvice } from "./removing/rejected-delete";
@@ -103,7 +104,7 @@ export function createProvider(ctx: RunContext) {
         });
     },
   });
-  return hosted(ctx, withTypeValidation("Bucket", operations));
+  return hosted(ctx, { ...withTypeValidation("Bucket", operations), emptyData: emptyDataOf });
 }
 
 export const provider = createProvider(processContext);

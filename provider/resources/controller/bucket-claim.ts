@@ -82,6 +82,10 @@ const model: ControlledKind = {
     // The class does not count: its policy may have changed since the Bucket was created.
     policies: ({ bucket }) => [observedPolicy(stringAt(bucket, "spec", "deletionPolicy"))],
     // No claim reuses a bucket by itself: the controller deletes even a static Bucket object along with its claim.
+    namesExistingData: (inputs) => existingBucketOf(inputs) !== null,
+    adoption: (id) =>
+      `remove the claim from the program, ask your platform team to create a claim for bucket ${id}, and adopt that ` +
+      "claim (docs/teams.md#give-a-team-retained-data)",
     moveAdvice: ({ bucketName: name = "", bucketId = name }, news) => ({
       retain: `run \`${retainCommand(name)}\``,
       reuse: [null, name].includes(existingBucketOf(news))

@@ -52,6 +52,10 @@ export interface ControlledBucket {
   policies(observation: Observation): ObservedPolicy[];
   /** True if the claim with the new inputs gets the bucket that the old claim retains. */
   isReused?(olds: ControlledOutputs, news: ControlledInputs): boolean;
+  /** True if a new claim with these inputs gets a bucket that exists already. */
+  namesExistingData(inputs: ControlledInputs): boolean;
+  /** How a new claim gets the retained bucket of another claim, as an instruction. */
+  readonly adoption: (id: string) => string;
   /** How the data of a provisioned claim reaches another namespace or name. */
   moveAdvice(olds: ControlledOutputs, news: ControlledInputs): MoveAdvice;
   /** Throws if the program's change cannot succeed. Runs in previews, without a cluster. */

@@ -12,7 +12,7 @@ import { targetOutput } from "../../kubernetes/target";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
-import { warnOfLateAlias } from "../../pulumi/late-alias";
+import { rejectLateAlias } from "../../pulumi/late-alias";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
@@ -53,7 +53,15 @@ import {
 } from "./kind";
 import { accountOf } from "./account";
 import { Observer } from "./observe";
-import { check, deletionRejected, diff, recordOf, rotatedEntry, survivesForcedReplacement } from "./plan";
+import {
+  check,
+  deletionRejected,
+  diff,
+  emptyDataOf,
+  recordOf,
+  rotatedEntry,
+  survivesForcedReplacement,
+} from "./plan";
 import {
   inputKeys,
   type ControlledDelete,
@@ -106,7 +114,7 @@ export function controlledProvider(
       await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
     },
   });
-  return hosted(ctx, operations);
+  return hosted(ctx, { ...operations, emptyData: (inputs) => emptyDataOf(model, inputs) });
 }
 
 class Lifecycle {
@@ -327,6 +335,11 @@ class Lifecycle {
       await rejectDeletionByRevert(this.ctx, state.resource, describe(model.kind, object.metadata), {
         protectData: state.protectData !== false,
       });
+    const id = state.bucketId ?? state.bucketName;
+    if (decision.action === "retain" && hasBucket && id !== undefined) {
+      const data = { noun: "bucket", names: [id, state.bucketName] as const };
+      await rejectLateAlias(this.ctx, state.resource, { ...data, adoption: model.bucket.adoption(id) });
+    }
     const resourceVersion = await model.beforeDelete?.(observer, observation, state);
     const unreadable =
       observation.bucket === null
@@ -339,11 +352,6 @@ class Lifecycle {
         risk: "If it is Delete, the controller deletes the data along with each claim.",
         isGeneral: true,
       });
-    }
-    const id = state.bucketId ?? state.bucketName;
-    if (decision.action === "retain" && hasBucket && id !== undefined) {
-      const adoption = model.bucket.moveAdvice(state, state).reuse;
-      await warnOfLateAlias(this.ctx, state.resource, { noun: "bucket", id, adoption });
     }
     if (!hasBucket || object.metadata.finalizers === undefined) return { resourceVersion };
     const verb =

@@ -60,11 +60,12 @@ const model: ControlledKind = {
         : [stringAt(bucket, "spec", "reclaimPolicy"), stringAt(source, "reclaimPolicy")].map(observedPolicy),
     isReused(olds, news) {
       if (stringAt(news.spec, "storageClassName") !== olds.spec["storageClassName"]) return false;
-      // Only a claim of a brownfield class can be provisioned without a name.
-      const isNameless = ({ spec }: ControlledInputs) =>
-        (stringAt(spec, "bucketName") ?? stringAt(spec, "generateBucketName")) === null;
       return stringAt(news.spec, "bucketName") === olds.bucketName || [olds, news].every(isNameless);
     },
+    namesExistingData: isNameless,
+    adoption: (id) =>
+      `keep its StorageClass, set bucketName: ${JSON.stringify(id)}, and remove any generateBucketName ` +
+      "(docs/claims-reference.md#move-a-claim)",
     moveAdvice({ resource, spec, bucketName = "", objectBucketName: objectBucket = "" }) {
       const storageClass = `StorageClass ${String(spec["storageClassName"])}`;
       const isGenerated = !isAppBucketUrn(resource) && stringAt(spec, "generateBucketName") !== null;
@@ -216,3 +217,8 @@ export function createProvider(ctx: RunContext) {
 }
 
 export const provider = createProvider(processContext);
+
+/** Only a claim of a brownfield class can be provisioned without a name. */
+function isNameless({ spec }: ControlledInputs): boolean {
+  return (stringAt(spec, "bucketName") ?? stringAt(spec, "generateBucketName")) === null;
+}

@@ -18,7 +18,9 @@ import {
   type ObservedPolicy,
 } from "../../deletion/decision";
 import { CosiError, withCode } from "../../util/errors";
-import { isAppAccessUrn, isAppBucketUrn } from "../../util/type-token";
+import { rejectEmptyReplacement } from "../../pulumi/left-data";
+import type { EmptyData } from "../../run/data-moves";
+import { describeUrn, isAppAccessUrn, isAppBucketUrn, splitUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { planRotation, rotationProblem } from "../bucket-access/planning/rotation";
 import { warnOfEditedClass } from "./class-drift";
@@ -31,7 +33,7 @@ import { warnOfGap } from "../../keys/messages";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledHistory, type ControlledInputs, type ControlledOutputs } from "./state";
 import { Warnings } from "./warnings";
-import { controlledClaim } from "../../run/resource-id";
+import { controlledClaim, identifyControlled } from "../../run/resource-id";
 import { isNew, type DiffStep } from "../../run/steps";
 import type { AccessRecord } from "../../run/access-records";
 import { guardFilters, rulesOfParameters } from "../../lifecycle/lost-filters";
@@ -287,17 +289,38 @@ function planClaimReplacement(
     // The objects of a lost claim are gone, so nobody can change their policy.
     throw deletionRejected(model, olds, decision.reason, policy, change, olds.lost ? undefined : move);
   }
-  if (decision.action === "retain" && !keepsBucket(model, olds, news)) {
-    const revert = olds.lost
-      ? ""
-      : " To stay with the old claim, revert the change before you run pulumi up.";
-    ctx.log.warn(
-      model.kind.kind,
-      pathOf(olds),
-      `the replacement retains bucket ${olds.bucketName ?? ""}, but does not copy its data.` +
-        (move === undefined ? "" : `${revert} To use the bucket after the move, ${move.reuse}.`),
-    );
-  }
+  const empty = emptyDataOf(model, news);
+  if (decision.action !== "retain" || !olds.ready || empty === undefined || keepsBucket(model, olds, news))
+    return;
+  const { resource } = ctx.steps.of<ControlledInputs>(identifyControlled(olds)).inputs ?? news;
+  const { bucketName = "", bucketId = bucketName } = olds;
+  rejectEmptyReplacement(ctx, {
+    subject: describeUrn(resource),
+    noun: "bucket",
+    causes: changed.map((path) => path.replace(/^spec\./, "")),
+    old: [bucketId, bucketName],
+    name: empty.name,
+    resourceNames: [splitUrn(resource)[1], splitUrn(olds.resource)[1]],
+    adoption: empty.adoption(bucketId),
+  });
+}
+
+/** The bucket that a new claim would get. `undefined` for an access, and for a claim that names existing data. */
+export function emptyDataOf(
+  { bucket, kind }: ControlledKind,
+  inputs: ControlledInputs,
+): EmptyData | undefined {
+  const { namespace, name, spec, kubernetes: cluster } = inputs;
+  if (bucket === undefined || inputs.adopt === true || isUnknown(spec) || bucket.namesExistingData(inputs))
+    return undefined;
+  return {
+    noun: "bucket",
+    name: stringAt(spec, "bucketName"),
+    namespace,
+    cluster,
+    ...(kind !== bucketClaimKind && { secretName: name }),
+    adoption: bucket.adoption,
+  };
 }
 
 /**

@@ -9,6 +9,7 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
 import { create, read, update } from "../bucket/lifecycle";
+import { emptyDataOf } from "../bucket/planning/empty-data";
 import { check, diff } from "../bucket/planning/plan";
 import { withFormerAdoptions } from "../bucket/removing/former-adopters";
 import { withDeleteAdvice } from "../bucket/removing/rejected-delete";
@@ -90,7 +91,11 @@ export function createProvider(ctx: RunContext) {
           throw withDeleteAdvice(ctx, error, olds, step);
         }),
   });
-  return hosted(ctx, withTypeValidation("Deployment", renamed(operations, deploymentProperties)));
+  const validated = withTypeValidation(
+    "Deployment",
+    renamed({ ...operations, emptyData: emptyDataOf }, deploymentProperties),
+  );
+  return hosted(ctx, validated);
 }
 
 export const provider = createProvider(processContext);

@@ -22,7 +22,7 @@ import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
-import { targetOutput, type KubernetesTarget } from "../../kubernetes/target";
+import { settingsOf, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProviderWithSteps, partialFailure } from "../../lifecycle/object-provider";
 import { stateFormatFor } from "../../pulumi/state-format";
@@ -34,7 +34,7 @@ import type { History } from "../../run/steps";
 import { select } from "../../util/select";
 import { isUnknown, sameValue, secretOutput } from "../../util/values";
 import { recoverSecretName } from "../restored-secret";
-import { otherClusterError, requireStacksCluster, settingsOf } from "../secret-target";
+import { otherClusterError, requireStacksCluster } from "../secret-target";
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
   currentRecord,

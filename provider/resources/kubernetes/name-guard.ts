@@ -20,6 +20,8 @@ import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { objectProviderWithSteps } from "../../lifecycle/object-provider";
 import { identifyChild } from "../../run/resource-id";
+import type { DeclaredClaim } from "../../run/resource-records";
+import { modelNamed } from "../model-registry";
 
 export interface NameGuardArgs {
   kubernetes: DeepInput<KubernetesTarget>;
@@ -50,8 +52,15 @@ export interface NameGuardArgs {
   told?: DeepInput<Record<string, string>> | undefined;
   /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
   programPolicy?: pulumi.Input<string> | undefined;
+  /** For a claim with a class: what replaces it. `check` records it for this run; it is not stored. */
+  programClaim?: Promise<ProgramClaim> | undefined;
   /** For an access: the program's grant. `check` records it for this run; it is not stored. */
   programGrant?: pulumi.Inputs | undefined;
+}
+
+export interface ProgramClaim extends DeclaredClaim {
+  /** The name of its API model. */
+  readonly model: string;
 }
 
 export interface ChangeWarning {
@@ -84,6 +93,7 @@ interface NameGuardInputs {
   copied?: Copied | null;
   told?: Record<string, string> | null;
   programPolicy?: string;
+  programClaim?: ProgramClaim;
   programGrant?: DeclaredGrant;
 }
 
@@ -139,12 +149,16 @@ export function createProvider(ctx: RunContext) {
     identify: (guard) => identifyChild(`guard of ${stringAt(guard, "kind", "kind") ?? ""}`, guard),
     inputKeys,
 
-    check(olds, { programPolicy, programGrant, ...given }, failures) {
+    check(olds, { programPolicy, programClaim, programGrant, ...given }, failures) {
       rejectModeChange(olds, "direct");
       ctx.records.declareClaim(given, olds, programPolicy);
       if (programGrant !== undefined && "name" in olds)
         ctx.declaredGrants.set(pathOf(olds), withoutNulls(programGrant));
       const news = keepNamed(olds, given);
+      if (programClaim !== undefined) {
+        const { namespace = "", name } = news;
+        ctx.records.declareNextClaim({ ...programClaim, namespace, name, resource: given.resource });
+      }
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;
         ctx.controllerChecks.set(key, news.conflictingDeployment ?? null);
@@ -166,6 +180,12 @@ export function createProvider(ctx: RunContext) {
       const kept = isRecord(olds.copied) && isRecord(news.copied) && olds.copied.key === news.copied.key;
       const copied = withSecretValue((kept ? olds.copied : news.copied) ?? null);
       return { ...news, copied, told: fillUnknownFields(olds.told, news.told) };
+    },
+
+    emptyData({ programClaim: claim, kind, namespace, kubernetes: cluster }) {
+      const adoption = claim && modelNamed(claim.model).advice.adoption;
+      const noun = kind.kind === "BucketClaim" ? "bucket" : "database";
+      return adoption && { noun, name: claim.bucketName, namespace, cluster, adoption };
     },
 
     diff(_id, olds, news) {

@@ -5,7 +5,7 @@ import { errorWith } from "../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
 import { ReplacedResource } from "../../support/replaced-resource";
-import { beginRun, closeConnections } from "../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 
@@ -184,6 +184,7 @@ describe("a replacement under a running application [DATA-015]", () => {
     ] as const) {
       it(`leaves no Delete in the state for a bucket that is ${title} and retained at once, and keeps its key`, async () => {
         await access.up(key());
+        configureMoves({ a: "b" });
         await bucket.upUntilRollout(common({ ...edit, deletionPolicy: "Retain" }));
         // The engine asks this before it deletes the bucket's entry.
         const dependent = { ...access.outputs, bucketName: pulumi.runtime.unknownValue };

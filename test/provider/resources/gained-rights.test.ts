@@ -12,7 +12,7 @@ import { unknownValue } from "../../../provider/util/values";
 import { alwaysOkDriver } from "../../support/cosi-v1alpha1";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider, deploymentAccessProvider } from "../../support/providers";
-import { beginRun, closeConnections } from "../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 
 const driver = driverReference("unix:///unused.sock");
@@ -123,6 +123,7 @@ describe("the warning about gained rights", () => {
   });
 
   it("covers the 2020 contracts", async () => {
+    configureMoves({ b1: "app" });
     const february = previewOf(bucketProvider, { driver: { ...driver, contract: "cosi-2020-02" } });
     assert.equal(await february({ accessMode: "ro" }, {}), "write; delete objects");
     const july = previewOf(bucketAccessProvider, {

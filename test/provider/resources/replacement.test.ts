@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { forEachContract } from "../../support/contracts-under-test";
 import { assertCode } from "../../support/errors";
 import { printed, type Lifecycle, type Properties } from "../../support/lifecycle";
-import { beginRun, closeConnections } from "../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../support/run";
 import type { StrictDriver } from "../../support/strict-driver";
 
 const given = { deletionPolicy: "Delete", protectData: false };
@@ -160,6 +160,8 @@ forEachContract("a replacement, at a driver with strict rules for names", (contr
     beginRun();
     const { outputs: kept } = await bucket.create(retained);
     assertCode(await again(kept, retained), "BucketNameInUse", say("bucket retained"));
+    assertCode(await again(kept, { ...retained, name: "another" }), "DataLeftBehind", "replacementTrigger");
+    configureMoves({ retained: "another" });
     assert.equal(await again(kept, { ...retained, name: "another" }), "");
 
     const other = inputs({ name: "precious", protectData: undefined, parameters: { tier: "2" } });

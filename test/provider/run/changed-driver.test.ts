@@ -3,7 +3,7 @@ import { withEnvironment } from "../../support/environment";
 import { errorWith } from "../../support/errors";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { bucketAccessProvider, bucketProvider } from "../../support/providers";
-import { beginRun, closeConnections } from "../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../support/run";
 import { driverReference } from "../../support/settings";
 import { StoringDriver } from "../../support/models/objectstorage/storing-driver";
 
@@ -29,6 +29,7 @@ describe("a change between Drivers that do not report their store [DATA-015]", (
     });
     const [{ outputs: olds }, news] = [await resource.create(at(from, "1")), at(to, "2")];
     beginRun();
+    configureMoves({ photos: "photos" });
     const { deleteBeforeReplace } = await resource.diff(olds, (await resource.check(olds, news)).inputs);
     return { olds, news, deleteBeforeReplace };
   }

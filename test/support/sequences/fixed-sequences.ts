@@ -739,7 +739,7 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "the import of a state from before a claim was replaced, while another bucket is missing": [
     "UntrackedResource",
   ],
-  "a failed rename of a claim with an alias, its rejected revert, and the advised alias": ["ForeignObject"],
+  "a late alias of a retained AppBucket and of a claim": ["DataLeftBehind"],
   "a claim's new parent in a rejected update, and its revert": ["ForeignObject"],
   "a failed second rename of an AppBucket and of a Bucket, and its revert": ["DataProtected"],
   "a failed second rename of an AppBucket with a bucketName, and its revert": ["DataProtected"],

@@ -5,6 +5,7 @@ import { runText } from "./findings";
 import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
 import { aliasInvariants } from "./late-alias";
+import { moveInvariants } from "./model/left-data";
 import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
@@ -130,6 +131,7 @@ export class InvariantChecker {
       ...recoveryInvariants,
       ...adoptionInvariants,
       ...aliasInvariants,
+      ...moveInvariants,
       ...lineageInvariants,
       ...ownershipInvariants,
       ...invariants,

@@ -4,7 +4,7 @@ import { isFullUpdate, type Run } from "./model/world";
 import type { Invocation, StateResource } from "./executors/executor";
 import type { Session } from "./session";
 
-const warning = /has no effect.* set existingBucketId: "([^"]+)"/;
+const adoption = /Pulumi ignores it.* set existingBucketId: "([^"]+)"/;
 
 /** Changes a resource. An AppBucket and its main access are one. */
 function editBucket(
@@ -20,7 +20,7 @@ function editBucket(
   });
 }
 
-/** Renames a resource in an update that fails, adds the alias, and follows the warning. An error has its own advice. */
+/** Renames a resource in an update that fails, adds the alias, and adopts the bucket, as the error advises. */
 export async function addLateAlias(
   session: Session,
   preferred: Slot,
@@ -43,8 +43,8 @@ export async function addLateAlias(
   });
   await session.run({ command: "up", skipPreview: true, stepFault }, "edit");
   editBucket(session, slot, () => ({ aliases: [former] }));
-  await session.run({ command: "up", skipPreview: true });
-  const [, bucket] = warning.exec(session.checker.runs.at(-1)?.result.output ?? "") ?? [];
+  await session.run({ command: "up", skipPreview: true, isCareless: true }, "edit");
+  const [, bucket] = adoption.exec(session.checker.runs.at(-1)?.result.output ?? "") ?? [];
   if (
     bucket !== undefined &&
     editBucket(session, slot, () => ({ bucket, adopts: true, parameter: undefined }))
@@ -54,7 +54,7 @@ export async function addLateAlias(
 }
 
 export const aliasInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
-  *"an update that retains a bucket despite its alias says so"(run) {
+  *"an update leaves a bucket despite its alias only if the configuration has that move"(run) {
     if (!isFullUpdate(run)) return;
     const idIn = (state: readonly StateResource[], name: string) =>
       state.find(({ urn }) => urn.endsWith(`:Bucket::${name}`))?.outputs["bucketId"];
@@ -65,8 +65,7 @@ export const aliasInvariants: Readonly<Record<string, (run: Run) => Iterable<str
         if (typeof id !== "string" || run.stateAfter.some(({ outputs }) => outputs["bucketId"] === id))
           continue;
         const isRetained = run.after.buckets.has(`${program.store}/${id}`);
-        if (isRetained && !run.result.output.includes(`To return to the data in ${id},`))
-          yield `nothing says that ${name} did not get ${id}`;
+        if (isRetained && !(id in (run.command.leaveData ?? {}))) yield `${name} did not get ${id}`;
       }
     }
   },

@@ -21,6 +21,8 @@ import {
   type Slot,
   type StoreName,
 } from "./model/program";
+import { printedMove } from "../leave-data";
+import { intendedMoves } from "./model/left-data";
 import { changesIdentity } from "./model/replacements";
 import {
   addressOf,
@@ -64,6 +66,8 @@ export class Session {
   /** The state that the last import has overwritten. */
   #beforeImport: Backup | undefined;
   #stopsDeletesAfter: DeleteStage | undefined;
+  /** The moves that errors have printed since the last complete update. */
+  #leaveData: Record<string, string> = {};
 
   constructor(
     name: StackName,
@@ -517,7 +521,7 @@ export class Session {
   async #runWithoutFault(command: Command, goBack: () => Promise<void>) {
     const goForward = this.#snapshot();
     await goBack();
-    const result = await this.executor.run(this.#invocation(command, {}));
+    const result = await this.executor.run(this.#invocation(this.#configured(command), {}));
     const after = await this.checker.read();
     await goForward?.();
     return { ...result, after };
@@ -529,17 +533,28 @@ export class Session {
     variables: Record<string, string> = {},
   ): Promise<Run> {
     const { run, stop } = await this.attempt(command, history, variables);
+    // A preview has changed nothing, so the user runs the printed command and goes on.
+    const isPreviewed = stop?.code === "DataLeftBehind" && stop.isForeseen && command.skipPreview !== true;
+    if (isPreviewed && this.leaveData(stop.error)) return this.#runOnce(command, history, variables);
     if (stop !== undefined) this.onStop(stop);
     return run;
   }
 
+  /** Runs the `pulumi config set` command of an error. @returns False if the configuration already has that move. */
+  leaveData(error: string): boolean {
+    const before = this.#leaveData;
+    this.#leaveData = { ...before, ...printedMove(error) };
+    return !isDeepStrictEqual(before, this.#leaveData);
+  }
+
   /** Runs a command once, checks it, and does nothing about a failure. */
   async attempt(
-    command: Command,
+    given: Command,
     history: Pick<Run, "retries" | "reverts">,
     variables: Record<string, string>,
   ): Promise<{ run: Run; stop: Stop | undefined }> {
     const { model, checker } = this;
+    const command = this.#configured(given);
     checker.keyHistory?.beginRun(command);
     if (command.confirms !== undefined) checker.confirmBucket(model, command.confirms);
     // A run that is killed before its retry must leave the rest of the bucket, which the invariants cannot describe.
@@ -559,6 +574,7 @@ export class Session {
     const empty = withoutResources(model.program);
     if (isFullUpdate(run)) {
       Object.assign(model, { inForce: [model.program], hasImported: false, hasTargeted: false });
+      this.#leaveData = {};
       this.#backups.push(this.#backUp());
     } else if (command.command === "destroy" && result.status === "succeeded") {
       this.#backups = [];
@@ -568,6 +584,12 @@ export class Session {
       model.inForce = [applied, ...partial, command.command === "up" ? model.program : applied];
     }
     return { run, stop };
+  }
+
+  /** A user who skips the preview has configured the moves beforehand. */
+  #configured(command: Command): Command {
+    const isPrepared = command.skipPreview === true && command.isCareless !== true;
+    return { ...command, leaveData: { ...(isPrepared && intendedMoves(this.model)), ...this.#leaveData } };
   }
 
   #invocation(given: Command, variables: Record<string, string>): Invocation {
@@ -580,6 +602,7 @@ export class Session {
     return {
       command,
       killAfter,
+      leaveData: given.leaveData,
       ...(stepFault && { stepFault }),
       ...(outage && { outage }),
       skipPreview: given.skipPreview === true,

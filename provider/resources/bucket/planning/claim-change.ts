@@ -1,13 +1,25 @@
 // What the replacement of a claim means for its bucket. The engine plans the bucket's delete with unknown inputs, so the
 // bucket's own `diff` sees neither why the claim is replaced, nor which bucket the new claim asks for.
 import type { RunContext } from "../../../run/context";
+import type { ClaimWithNewData } from "../../../run/resource-records";
 import { modelNamed } from "../../model-registry";
 import type { BucketInputs, StoredBucket } from "../state";
 
-function changeOf(ctx: RunContext, { objects }: StoredBucket) {
+function claimOf({ objects }: StoredBucket) {
   if (!objects?.claim) return undefined;
   const { kubernetes, claim, model } = objects;
-  return ctx.records.changeOfClaim(modelNamed(model).requests.bucket, { ...claim, kubernetes });
+  return [modelNamed(model).requests.bucket, { ...claim, kubernetes }] as const;
+}
+
+function changeOf(ctx: RunContext, olds: StoredBucket) {
+  const claim = claimOf(olds);
+  return claim && ctx.records.changeOfClaim(...claim);
+}
+
+/** The change of the program that gives the bucket's claim a new, empty bucket. `undefined` if a flag forces that. */
+export function newDataOfClaim(ctx: RunContext, olds: StoredBucket): ClaimWithNewData | undefined {
+  const claim = claimOf(olds);
+  return claim && ctx.records.newDataOfClaim(...claim);
 }
 
 /**

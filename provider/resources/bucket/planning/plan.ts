@@ -337,7 +337,7 @@ export function diff(
   const isChecked = reason === "program";
   recordFormerAdoptions(ctx, olds, news, { reason, history }, { isReplaced: replaces.length > 0 });
   if (replaces.length > 0) {
-    planReplacement(ctx, olds, news, { replaces, isChecked });
+    planReplacement(ctx, olds, news, { replaces, isChecked, isRefresh: reason === "refresh" });
     const deleteBeforeReplace = !isChecked || deletesFirst(ctx, olds, news, replaces);
     return { changes: true, replaces, deleteBeforeReplace };
   }

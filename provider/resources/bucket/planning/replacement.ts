@@ -8,7 +8,8 @@ import { CosiError } from "../../../util/errors";
 import { belowStack } from "../../../util/type-token";
 import { isBundledS3Driver } from "../../driver/capabilities";
 import { modelNamed } from "../../model-registry";
-import { adviceForMove, changedInputs, claimKeepsBucket } from "./claim-change";
+import { adviceForMove, changedInputs } from "./claim-change";
+import { rejectEmptySuccessor } from "./empty-data";
 import {
   byOption,
   dataProtectedMessage,
@@ -16,7 +17,7 @@ import {
   nameInUseMessage,
   replacedWhileMovingMessage,
 } from "./plan-errors";
-import { policyInput, warnOfEmptyReplacement, warnOfRetainInProgram } from "./retention";
+import { policyInput, warnOfRetainInProgram } from "./retention";
 import {
   isOwned,
   type BucketHistory,
@@ -34,9 +35,11 @@ interface Replacement {
    * dependency is replaced.
    */
   readonly isChecked: boolean;
+  /** A refresh compares the stored inputs with the refreshed outputs, and replaces nothing. @default false */
+  readonly isRefresh?: boolean;
 }
 
-/** Rejects a replacement that would delete protected data or request the name of a retained bucket. */
+/** Rejects a replacement that would delete protected data, request the name of a retained bucket, or leave its data. */
 export function planReplacement(
   ctx: RunContext,
   olds: StoredBucket,
@@ -64,7 +67,9 @@ export function planReplacement(
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
   if (mayExist && !losesData) {
     if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, causes));
-    warnOfRetainedBucket(ctx, olds, news, replaces);
+    // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
+    const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === olds.name);
+    if (!mayReturn && !replacement.isRefresh) rejectEmptySuccessor(ctx, olds, news, replaces);
   }
   if (!isChecked)
     ctx.records.plan(ctx.records.ofBucket(olds), { deletedFirst: { name: olds.name, losesData } });
@@ -97,23 +102,6 @@ function requestsSameName(
     (createsAgain && ctx.records.ofBucket(olds).nextName === olds.name) ||
     claimRequestsName(ctx, olds, replaces)
   );
-}
-
-/**
- * Warns that the replacement moves workloads from the retained bucket to a new, empty one. There is no warning if the
- * new resource may get the same bucket back.
- */
-function warnOfRetainedBucket(
-  ctx: RunContext,
-  olds: StoredBucket,
-  news: BucketInputs,
-  [cause]: readonly string[],
-): void {
-  const { name, bucketId } = olds;
-  // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
-  const mayReturn = cause === "replaceWith" || (cause === byOption && news.name === name);
-  if (bucketId !== null && !mayReturn && !claimKeepsBucket(ctx, olds))
-    warnOfEmptyReplacement(ctx, { ...olds, bucketId }, news);
 }
 
 /**

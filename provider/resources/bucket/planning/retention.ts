@@ -1,11 +1,7 @@
 // Warnings for a program whose effect on retained or shared data may surprise its author.
-import { adviceForMove } from "./claim-change";
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "../state";
 import { propertyName, contractTerms } from "../../../contracts/registry";
 import { nameInputOf } from "../../../util/type-token";
-import { isUnknown } from "../../../util/values";
-import { isOtherDriver } from "../../driver/driver-reference";
-import { formerName } from "../../deployment/identity";
 import { modelNamed } from "../../model-registry";
 import type { RunContext } from "../../../run/context";
 import { describeResource, identifyBucket } from "../../../run/resource-id";
@@ -87,42 +83,6 @@ export function warnOfRetainInProgram(
     contractTerms(olds.driver).object,
     olds.name,
     `${policyInput(olds)} is "Delete" in the state and "Retain" in ${where}. "Retain" wins: the data is not deleted.`,
-  );
-}
-
-/** Warns that a replacement moves workloads away from the data in a retained bucket. */
-export function warnOfEmptyReplacement(
-  ctx: RunContext,
-  olds: StoredBucket & { readonly bucketId: string },
-  news: BucketInputs,
-): void {
-  const existing = isUnknown(news.existingBucketId) ? olds.existingBucketId : news.existingBucketId;
-  if (existing !== undefined) return;
-  const { name, bucketId } = olds;
-  const { object } = contractTerms(olds.driver);
-  const former = formerName(olds, news);
-  if (former !== undefined && former === ctx.records.ofBucket(olds).nextName) {
-    const text = `the replacement returns workloads to the earlier ${object} ${former}, unless that was deleted. Data written since stays in ${bucketId}, which is retained.`;
-    ctx.log.warn(object, name, text);
-    return;
-  }
-  // A replaced claim is deleted before its new inputs are known, so it is not certain that the new bucket will be
-  // empty. The warning therefore names the exceptions, after "unless".
-  const reverts = ctx.formerBuckets.has(name) ? " or reverts an earlier replacement" : "";
-  const returns = isOtherDriver(olds.driver, news.driver)
-    ? ", unless it reverts a move from a Driver that stayed in the program"
-    : "";
-  const unless =
-    news.objects === undefined ? returns : `, unless the program names an existing ${object}${reverts}`;
-  const move = adviceForMove(ctx, olds);
-  const toKeep =
-    move === undefined ? "revert the change before you run pulumi up" : `revert the change, or ${move}`;
-  ctx.log.warn(
-    object,
-    name,
-    `the replacement moves workloads to a new, empty ${object}${unless}. The old ${object}` +
-      `${bucketId === name ? "" : ` (id ${bucketId})`} is retained at driver ${olds.driver.driverName}, and its data ` +
-      `is not copied. To keep using it, ${toKeep}.`,
   );
 }
 

@@ -15,7 +15,7 @@ import { outcomeIsUnknown } from "../../../driver/call/outcome";
 import { hasAccount, rememberAccount } from "../../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../../lifecycle/bucket-lifecycle";
 import type { DeletePlan } from "../../../lifecycle/model";
-import { warnOfLateAlias } from "../../../pulumi/late-alias";
+import { rejectLateAlias } from "../../../pulumi/late-alias";
 import { rejectDeletionByRevert } from "../../../pulumi/reverted-rename";
 import { maskParameters } from "../../../pulumi/secret-input";
 import type { RunContext } from "../../../run/context";
@@ -124,6 +124,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
  * Decides from the state and the program alone, before any Kubernetes object is changed.
  *
  * @throws CosiError `DataProtected` if an option replaces a protected bucket, or if the removal reverts a rename.
+ * `DataLeftBehind` if an alias for the bucket has come too late.
  */
 async function decideByProgram(
   ctx: RunContext,
@@ -145,6 +146,14 @@ async function decideByProgram(
   if (action === "delete" && outputs.nothingMade !== true) {
     const subject = `The ${contractTerms(outputs.driver).object} ${outputs.name}`;
     await rejectDeletionByRevert(ctx, declaredUrn(outputs), subject, outputs);
+  }
+  const { bucketId, name, driver } = outputs;
+  if (action === "retain" && reason !== "inUse" && bucketId !== null && outputs.bucketMissing !== true) {
+    const data = { noun: dataNoun(driver), names: [bucketId, name] as const };
+    await rejectLateAlias(ctx, declaredUrn(outputs), {
+      ...data,
+      adoption: adoptionAdvice(ctx, outputs, bucketId),
+    });
   }
   return decision;
 }
@@ -266,9 +275,6 @@ async function reportRetained(
       `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
         `To use it again, ${adviceForMove(ctx, outputs) ?? adviceToReturn(ctx, outputs, bucketId)}.`,
     );
-    if (reason === "adopted") return;
-    const adoption = adoptionAdvice(ctx, outputs, bucketId);
-    await warnOfLateAlias(ctx, declaredUrn(outputs), { noun: dataNoun(driver), id: bucketId, adoption });
   }
 }
 

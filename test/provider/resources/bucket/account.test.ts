@@ -6,8 +6,15 @@ import { controllerReference } from "../../../support/cosi-2020-07";
 import { handlerReference } from "../../../support/cosi-2020-02";
 import { StoringHandler } from "../../../support/models/cosi-2020-02/storing-handler";
 import { assertCode, errorWith } from "../../../support/errors";
-import { failedResource, Lifecycle, printed, wire, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
+import {
+  leavingData,
+  failedResource,
+  Lifecycle,
+  printed,
+  wire,
+  type Properties,
+} from "../../../support/lifecycle";
+import { configureMoves, beginRun, closeConnections } from "../../../support/run";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
 const bucket = new Lifecycle(bucketProvider);
@@ -118,6 +125,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
 
   it("is recreated when its mode or bucket details change", async () => {
     const { outputs } = await bucket.create(inputs({ deletionPolicy: "Retain" }));
+    configureMoves({ [String(outputs["name"])]: "photos" });
     for (const [changes, property] of [
       [{ accessMode: "ro" }, "accessMode"],
       [{ protocol: "GCS" }, "protocol"],
@@ -140,7 +148,7 @@ describe("a bucket created with its account, without a cluster (contract cosi-20
     beginRun();
     const news = inputs({ accessMode: "wo" });
     const { inputs: checked } = await bucket.check(outputs, news);
-    assert.deepEqual((await bucket.diff(outputs, checked)).replaces, ["accessMode"]);
+    assert.deepEqual((await leavingData(() => bucket.diff(outputs, checked))).replaces, ["accessMode"]);
     await bucket.delete(outputs);
     await bucket.create(news);
     assert.deepEqual([...driver.buckets.keys()].sort(), names.slice(1).map(String).sort());

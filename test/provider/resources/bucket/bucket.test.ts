@@ -9,7 +9,7 @@ import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
-import { failedResource, printed, wire, type Properties } from "../../../support/lifecycle";
+import { leavingData, failedResource, printed, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 
 const unknown = pulumi.runtime.unknownValue;
@@ -319,7 +319,7 @@ forEachContract("Bucket", (contract) => {
     it("lists the properties that force a replacement, and creates a new name first [DATA-005]", async () => {
       const { outputs } = await bucket.create(inputs());
       const { inputs: news } = await bucket.check(outputs, inputs({ parameters: { k: "v" } }));
-      assert.deepEqual(await bucket.diff(outputs, news), {
+      assert.deepEqual(await leavingData(() => bucket.diff(outputs, news)), {
         changes: true,
         replaces: ["parameters"],
         deleteBeforeReplace: false,

@@ -3,7 +3,7 @@ import { unknownValue as unknown } from "../../../../provider/util/values";
 import { errorWith } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { bucketProvider } from "../../../support/providers";
-import { beginRun } from "../../../support/run";
+import { configureMoves, beginRun } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 
 const bucket = new Lifecycle(bucketProvider);
@@ -100,7 +100,10 @@ describe("a lifecycle rule that loses its filter", () => {
     ],
   };
   for (const [name, edit] of Object.entries(accepted)) {
-    it(`passes for ${name}`, () => assert.doesNotReject(preview(...edit)));
+    it(`passes for ${name}`, () => {
+      configureMoves({ logs: "other" });
+      return assert.doesNotReject(preview(...edit));
+    });
   }
 
   it("is named by its position if it is secret", async () => {

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { errorWith } from "../../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../../support/run";
 import { lostResponse, type StrictDriver } from "../../../support/strict-driver";
 
 forEachContract("a replacement that leaves the old bucket", (contract) => {
@@ -33,6 +33,7 @@ forEachContract("a replacement that leaves the old bucket", (contract) => {
   /** Runs `check` and `diff` against the state, as the engine does before a replacement. */
   async function plan(olds: Properties, news: Properties): Promise<string[]> {
     beginRun();
+    configureMoves({ [String(olds["name"])]: String(olds["logicalName"]) });
     const { inputs: checked, failures } = await bucket.check(olds, news);
     assert.deepEqual(failures, []);
     return (await bucket.diff(olds, checked)).replaces ?? [];

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { assertCode } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections, ctx } from "../../../support/run";
+import { configureMoves, beginRun, closeConnections, ctx } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { bucketProvider as provider } from "../../../support/providers";
@@ -51,7 +51,8 @@ describe("data retention of a Bucket", () => {
   })) {
     it(`keeps the old bucket when one update ${title} and replaces it`, async () => {
       const olds = await deployed();
-      assert.match(await plan(olds, changes), /"Retain" wins.*\n.*new, empty bucket/);
+      configureMoves({ [String(olds["name"])]: "photos" });
+      assert.match(await plan(olds, changes), /"Retain" wins/);
       await bucket.check({}, program(changes));
       await bucket.delete(olds);
       await bucket.create(program(changes));
@@ -97,7 +98,7 @@ describe("data retention of a Bucket", () => {
   it("rejects a replacement that needs the name of the retained bucket", async () => {
     const olds = await deployed({ name: "photos" });
     await assert.rejects(plan(olds, { ...retained, name: "photos" }), /\[BucketNameInUse\]/);
-    assert.match(await plan(olds, { ...retained, name: "photos-2" }), /new, empty bucket/);
+    await assert.rejects(plan(olds, { ...retained, name: "photos-2" }), /\[DataLeftBehind\]/);
   });
 
   it("fails the preview if the bucket would be deleted before its new policy is checked", async () => {
@@ -240,11 +241,11 @@ describe("data retention of a Bucket", () => {
     });
   });
 
-  it("warns of a replacement under Retain, but not of adopting the same bucket", async () => {
+  it("stops a replacement under Retain, but not the adoption of the same bucket [DATA-019]", async () => {
     fake.bucketIdOf = () => "eu/photos";
     const olds = await deployed({ deletionPolicy: "Retain" });
     assert.equal(await plan(olds, { deletionPolicy: "Retain", existingBucketId: "eu/photos" }), "");
-    assert.match(await plan(olds, retained), /empty bucket.*\(id eu\/photos\) is retained/);
+    await assert.rejects(plan(olds, retained), /\[DataLeftBehind\] .*set existingBucketId: "eu\/photos"/);
   });
 
   it("warns if bucketClassName keeps Retain, with advice that works", async () => {

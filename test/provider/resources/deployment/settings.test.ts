@@ -5,7 +5,7 @@ import { errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { deploymentProvider } from "../../../support/providers";
-import { beginRun, closeConnections } from "../../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../../support/run";
 
 const { alwaysOkDriver, driverReference } = contractsUnderTest.deployment;
 
@@ -31,6 +31,7 @@ describe("database settings with another driver", () => {
   async function replacesOf(changes: Properties, recorded: Properties = {}) {
     const { outputs } = await deployment.create(inputs());
     beginRun();
+    configureMoves({ [String(outputs["name"])]: "orders" });
     const checked = await deployment.check(outputs, inputs(changes));
     assert.deepEqual(checked.failures, []);
     return (await deployment.diff({ ...outputs, ...recorded }, checked.inputs)).replaces;

@@ -29,6 +29,7 @@ interface ExportedResource {
 
 class CliStack implements StackExecutor {
   #exported = "";
+  #configured = "";
 
   private constructor(
     private readonly stack: Stack,
@@ -48,7 +49,8 @@ class CliStack implements StackExecutor {
     return new CliStack(stack, temporary);
   }
 
-  run(invocation: Invocation): Promise<Result> {
+  async run(invocation: Invocation): Promise<Result> {
+    await this.#configure(invocation.leaveData ?? {});
     const { environment, folder } = this.stack;
     fs.writeFileSync(path.join(folder, "program.json"), JSON.stringify(invocation.program));
     return untilKillPoint(folder, invocation.killAfter, async (variables, reached) => {
@@ -79,6 +81,22 @@ class CliStack implements StackExecutor {
       await this.stack.succeed(["cancel", "--yes"]);
       return { status: "killed", output };
     });
+  }
+
+  async #configure(leaveData: Readonly<Record<string, string>>): Promise<void> {
+    const pairs = Object.entries(leaveData).map(
+      ([old, successor]) => `cosi:leaveData["${old}"]=${successor}`,
+    );
+    if (pairs.join() === this.#configured) return;
+    if (this.#configured !== "") await this.stack.succeed(["config", "rm", "cosi:leaveData"]);
+    if (pairs.length > 0)
+      await this.stack.succeed([
+        "config",
+        "set-all",
+        "--path",
+        ...pairs.flatMap((pair) => ["--plaintext", pair]),
+      ]);
+    this.#configured = pairs.join();
   }
 
   async state(): Promise<StateResource[]> {

@@ -22,6 +22,8 @@ export interface Invocation {
   readonly command: "up" | "refresh" | "destroy";
   readonly program: readonly Declaration[];
   readonly variables: Readonly<Record<string, string>>;
+  /** The stack's configuration `cosi:leaveData`. */
+  readonly leaveData?: Readonly<Record<string, string>> | undefined;
   readonly skipPreview?: boolean;
   readonly refresh?: boolean;
   /** Makes `pulumi stack export` fail for the providers. Only the simulated engine can. */

@@ -9,7 +9,7 @@ import {
 } from "@pulumi/pulumi/proto/resource_pb";
 import { Struct } from "google-protobuf/google/protobuf/struct_pb";
 import { wire, type Properties } from "../../lifecycle";
-import type { Declaration } from "./executor";
+import type { Declaration, Invocation } from "./executor";
 
 const load = createRequire(__filename);
 const declare = load("./declare.cjs") as (declarations: readonly Declaration[]) => void;
@@ -60,10 +60,10 @@ export class ProgramRun {
 
   constructor(
     private readonly stack: string,
-    program: readonly Declaration[],
+    invocation: Pick<Invocation, "program" | "leaveData">,
     isPreview: boolean,
   ) {
-    withLocalStorage(() => this.#run(program, isPreview)).then(
+    withLocalStorage(() => this.#run(invocation, isPreview)).then(
       () => (this.#end = {}),
       (error: unknown) => (this.#end = { error }),
     );
@@ -85,12 +85,16 @@ export class ProgramRun {
     return this.#registrations.shift();
   }
 
-  async #run(program: readonly Declaration[], isPreview: boolean): Promise<void> {
+  async #run(
+    { program, leaveData }: Pick<Invocation, "program" | "leaveData">,
+    isPreview: boolean,
+  ): Promise<void> {
     const unused = () => {
       throw new Error("The simulated engine supports no function calls.");
     };
     const mocks = { newResource: unused, call: unused };
     await pulumi.runtime.setMocks(mocks, "program", this.stack, isPreview, "organization");
+    if (leaveData !== undefined) pulumi.runtime.setConfig("cosi:leaveData", JSON.stringify(leaveData));
 
     Object.assign(pulumi.runtime.getMonitor() as object, {
       registerResource: this.#register,

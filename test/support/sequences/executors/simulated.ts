@@ -112,12 +112,18 @@ export async function simulatedExecutor({
       running.fail(error);
     });
     const run = async (): Promise<"succeeded"> => {
-      const { command, refresh, runProgram, program } = invocation;
-      const start = () => (running = new ProgramRun(stack.name, program, isPreview));
+      const { command, refresh, runProgram } = invocation;
+      const start = () => (running = new ProgramRun(stack.name, invocation, isPreview));
       if (command === "refresh" || refresh) await deployment.refresh();
       if (command === "up") await deployment.update(start());
       if (command === "destroy") await deployment.destroy(runProgram ? start() : undefined);
-      if (isPreview) invocation.onPreview?.(JSON.stringify({ steps: deployment.steps }));
+      if (isPreview)
+        invocation.onPreview?.(
+          JSON.stringify({
+            config: { "cosi:leaveData": JSON.stringify(invocation.leaveData) },
+            steps: deployment.steps,
+          }),
+        );
       return "succeeded";
     };
     try {

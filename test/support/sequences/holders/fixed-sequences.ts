@@ -176,7 +176,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   ),
   "revoke after a move to another bucket, even with whenInUse: keep": staging(
     `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-bucket slot=a bucket=logs; up`,
-    "succeeded 0",
+    "failed 0, succeeded 0",
   ),
   "revoke waiting keys too after a move to a copy of the same name": staging(
     `declare-drivers; ${app}; start-pods of=a kind=plain; set-rotation of=a overlap=24 in-use=keep

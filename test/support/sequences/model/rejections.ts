@@ -15,6 +15,7 @@ import {
   type BucketSpec,
   type Program,
 } from "./program";
+import { mayLeaveData } from "./left-data";
 import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
@@ -325,6 +326,11 @@ const reasons: Readonly<Record<string, Reason>> = {
         ({ bucket }) =>
           bucket.policy === "Delete" && !bucket.settings.includes("empty") && !isKept(run, bucket),
       ),
+  },
+
+  "an application would move to an empty bucket": {
+    error: /\[DataLeftBehind\]|\[DataProtected\] .* takes its place/,
+    applies: mayLeaveData,
   },
 
   "a replacement would delete protected data": {

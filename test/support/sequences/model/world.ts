@@ -110,7 +110,7 @@ export interface StackModel {
 }
 
 /** The options of a command. */
-export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
+export interface Command extends Pick<Invocation, "stepFault" | "outage" | "leaveData"> {
   readonly command: "up" | "refresh" | "destroy";
   readonly skipPreview?: boolean | undefined;
   readonly refresh?: boolean | undefined;
@@ -138,6 +138,8 @@ export interface Command extends Pick<Invocation, "stepFault" | "outage"> {
   readonly confirms?: Address | undefined;
   /** The user has just emptied or deleted these buckets, as an error advised. That is a loss unless the program deletes them. */
   readonly emptied?: readonly Address[] | undefined;
+  /** The user has not thought of the data that the update leaves, although no preview will show it. */
+  readonly isCareless?: boolean | undefined;
   /** The user runs it because an error has advised that. */
   readonly isAdvised?: boolean | undefined;
   /** The run has `PULUMI_COSI_POD_WAIT_SECONDS=0`. */

@@ -1,6 +1,16 @@
 // Advice about the names and aliases of resources and Kubernetes objects.
 import { apiVersion } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { accessesOf, hasClaims, logicalName, type Named, type Program } from "../model/program";
+import { leaveDataCommand } from "../../leave-data";
+import {
+  accessesOf,
+  bucketIn,
+  continues,
+  hasClaims,
+  logicalName,
+  withReverseAliases,
+  type Named,
+  type Program,
+} from "../model/program";
 import type { Advice, Follower } from "./follower";
 import { accessIn, nameInUrn, resourceNamed, subjectsOf } from "./subjects";
 
@@ -17,8 +27,7 @@ function changeNamed(program: Program, name: string, change: (resource: Named) =
 }
 
 /** Adds the alias as the message prints it. It inherits what it leaves out from the resource. */
-function addAlias({ session }: Follower, urn: string, alias: string): boolean {
-  const name = nameInUrn(urn);
+function addAlias({ session }: Follower, name: string, alias: string): boolean {
   const [, formerUrn] = /"(urn:[^"]+)"/.exec(alias) ?? [];
   const [, formerName = logicalName(name)] = /name: "([^"]+)"/.exec(alias) ?? [];
   const hasParent = alias.includes("parent: ") ? !alias.includes("rootStackResource") : name.includes("/");
@@ -27,6 +36,17 @@ function addAlias({ session }: Follower, urn: string, alias: string): boolean {
   return session.edit((program) => {
     changeNamed(program, name, ({ aliases }) => ({ aliases: [...new Set([...aliases, former])] }));
   });
+}
+
+/**
+ * The model names a resource's Kubernetes objects after its first alias. The advice does not change those names, so the
+ * present name has to come before the advised alias.
+ */
+function addLaterAlias(user: Follower, name: string, alias: string): boolean {
+  user.session.edit((program) => {
+    changeNamed(program, name, ({ aliases }) => ({ aliases: aliases.length > 0 ? aliases : [name] }));
+  });
+  return addAlias(user, name, alias);
 }
 
 function renameWithoutAlias(program: Program, resource: Named | undefined): void {
@@ -39,16 +59,7 @@ function renameWithoutAlias(program: Program, resource: Named | undefined): void
 export const nameAdvice: readonly Advice[] = [
   {
     says: /To revert the rename, add aliases: (\[.*?\]) to "([^"]+)"/,
-    follow(user, alias, urn) {
-      // The model names a resource's Kubernetes objects after its first alias. The advice does not change those names,
-      // so the present name has to come before the advised alias.
-      user.session.edit((program) => {
-        changeNamed(program, nameInUrn(urn), ({ name, aliases }) => ({
-          aliases: aliases.length > 0 ? aliases : [name],
-        }));
-      });
-      return addAlias(user, urn, alias);
-    },
+    follow: (user, alias, urn) => addLaterAlias(user, nameInUrn(urn), alias),
   },
   {
     says: /belongs to the resource "([^"]+)".* If you renamed it to "([^"]+)", add aliases: (\[.*?\])/,
@@ -58,7 +69,7 @@ export const nameAdvice: readonly Advice[] = [
         buckets.find((bucket) => [bucket, ...accessesOf(bucket)].some((each) => each.name === name))?.slot;
       const slot = slotOf(program, nameInUrn(urn));
       const isRenamed = inForce.some((earlier) => slotOf(earlier, nameInUrn(formerUrn)) === slot);
-      return isRenamed && addAlias(user, urn, alias);
+      return isRenamed && addAlias(user, nameInUrn(urn), alias);
     },
   },
   {
@@ -67,6 +78,33 @@ export const nameAdvice: readonly Advice[] = [
       user.changePlan((program) => {
         changeNamed(program, nameInUrn(from), () => ({ name: nameInUrn(to), aliases: [] }));
       }),
+  },
+  { says: leaveDataCommand, follow: ({ session, stop }) => session.leaveData(stop.error) },
+  {
+    says: /no longer declares \w+ ([\w-]+).* If you renamed or moved the resource, add aliases: (\[.*?\]) to \w+ ([\w-]+)\./,
+    follow(user, former, alias, name) {
+      const { program, inForce } = user.session.model;
+      const bucket = program.buckets.find((each) => logicalName(each.name) === name);
+      const isRenamed = inForce.some(
+        (earlier) => logicalName(bucketIn(earlier, bucket?.slot)?.name ?? "") === former,
+      );
+      return bucket !== undefined && isRenamed && addLaterAlias(user, bucket.name, alias);
+    },
+  },
+  {
+    says: /To start empty, first apply the policy Retain or protectData: false to \w+ ([\w-]+), in a separate update/,
+    async follow(user, name) {
+      const { program: wanted, inForce } = user.session.model;
+      const isOld = (bucket: Named) =>
+        logicalName(bucket.name) === name && !wanted.buckets.some((later) => continues(later, bucket));
+      const earlier = inForce.findLast(({ buckets }) => buckets.some(isOld));
+      if (earlier === undefined) return false;
+      const first = withReverseAliases(earlier, [...inForce, wanted]);
+      for (const bucket of first.buckets.filter(isOld)) bucket.protectData = false;
+      await user.update({ ...first, renames: wanted.renames });
+      user.session.model.program = withReverseAliases(wanted, [first]);
+      return true;
+    },
   },
   {
     says: /\[NameRequired\] [^"]*"([^"]+)".*? set (\w+Name: "[^.]*)\./,

@@ -1,0 +1,141 @@
+import type { KubernetesTarget } from "../kubernetes/target";
+import { LeaveData } from "../util/leave-data";
+import { sha256 } from "../util/values";
+
+export interface SecretName {
+  /** Absent if it is that of the data's claim, or not known yet. */
+  readonly namespace?: string | undefined;
+  readonly name: string;
+}
+
+/**
+ * What a program shows about one bucket, database or claim before anything is created. It is an input that is never
+ * stored. All URNs are below the stack.
+ */
+export interface Outline {
+  /** The URN of the resource that the user declared, followed by its aliases. */
+  readonly urns: readonly string[];
+  /** The text of `cosi:leaveData`. */
+  readonly leaveData?: string | undefined;
+  /** The {@link fingerprint}s of all data that the program has declared so far, without separators. */
+  readonly declared: string;
+  /** The program has data with an alias that is not known yet, so it may still declare anything. */
+  readonly isIncomplete?: boolean;
+  /** It is declared after the program's first resources, for example in an `apply`, or in a component package. */
+  readonly isLate?: boolean;
+  /** The resources that take its outputs, directly or through an access. Each has its URN, followed by its aliases. */
+  readonly consumers: readonly (readonly string[])[];
+  /** The Secrets that get its keys. */
+  readonly secrets: readonly SecretName[];
+}
+
+/** What a resource would get from its create, if that is a new, empty bucket or database. */
+export interface EmptyData {
+  readonly noun: "bucket" | "database";
+  /** The name that it requests from the store, if that is known in advance. */
+  readonly name?: string | null | undefined;
+  /** The seed of its Driver, if the name is only valid there. */
+  readonly seed?: string;
+  /** The namespace of its claim. */
+  readonly namespace?: string | undefined;
+  readonly cluster?: KubernetesTarget | null | undefined;
+  /** The Secret that the resource itself names. */
+  readonly secretName?: string;
+  /** The edit with which the resource adopts existing data instead, as an instruction. */
+  readonly adoption: (id: string, name?: string) => string;
+}
+
+/** A resource that this run creates, and that may take the place of data in the state. */
+export interface NewData extends EmptyData {
+  readonly outline: Outline;
+  /** An earlier update has created it. */
+  readonly exists: boolean;
+}
+
+/** The input in which a resource with data stores its {@link MoveNotes}. It causes no diff. */
+export const moveNotesInput = "__dataMoves";
+
+/** What later runs need to know about a resource with data. This is a stored format. */
+export interface MoveNotes {
+  /** See {@link Outline.isLate}. */
+  readonly isLate?: true;
+  /** The plugin has created it while the state had undeclared data, and its consumers may not have been checked. */
+  readonly isUnchecked?: true;
+  /** The names of the data that was left for it on purpose. An update may return to that data. */
+  readonly left?: readonly string[];
+}
+
+const fingerprintLength = 10;
+
+/**
+ * Stands for a resource's URN, a resource's name or the ID of adopted data in {@link Outline.declared}. It is short,
+ * because every resource with data carries the whole list.
+ */
+export function fingerprint(kind: "urn" | "name" | "id", value: string): string {
+  return sha256(`${kind} ${value}`, fingerprintLength);
+}
+
+/** What this run has learned about the program's data, for the checks that keep an application on its data. */
+export class DataMoves {
+  #leaveData = new LeaveData();
+  readonly #lists = new Set<string>();
+  readonly #declared = new Set<string>();
+  readonly #leftFor = new Map<string, readonly string[]>();
+  readonly #left = new Set<string>();
+  readonly #unchecked = new Map<string, NewData>();
+  #hasCreated = false;
+
+  get leaveData(): LeaveData {
+    return this.#leaveData;
+  }
+
+  /** True once this run has begun a create, so that it is no preview. */
+  get hasCreated(): boolean {
+    return this.#hasCreated;
+  }
+
+  /** The new data whose consumers only the plugin can see, by URN. */
+  get unchecked(): ReadonlyMap<string, NewData> {
+    return this.#unchecked;
+  }
+
+  /** Call before the `check` of a resource with data. @param notes Those in its state. */
+  record({ urns, leaveData, declared }: Outline, { left }: MoveNotes): void {
+    if (leaveData !== undefined) this.#leaveData = new LeaveData(leaveData);
+    if (!this.#lists.has(declared))
+      for (let at = 0; at < declared.length; at += fingerprintLength)
+        this.#declared.add(declared.slice(at, at + fingerprintLength));
+    this.#lists.add(declared);
+    this.declare(urns);
+    if (left === undefined) return;
+    this.#leftFor.set(urns[0] ?? "", left);
+    for (const name of left) this.#left.add(name);
+  }
+
+  /** Records a resource of the program by its URN and its aliases. */
+  declare(urns: readonly string[]): void {
+    for (const urn of urns) this.#declared.add(fingerprint("urn", urn));
+  }
+
+  recordUnchecked(data: NewData): void {
+    this.#unchecked.set(data.outline.urns[0] ?? "", data);
+  }
+
+  beginCreate(): void {
+    this.#hasCreated = true;
+  }
+
+  isDeclared(...[kind, value]: Parameters<typeof fingerprint>): boolean {
+    return this.#declared.has(fingerprint(kind, value));
+  }
+
+  /** True if an earlier update has left the data with this name on purpose, so that the data exists. */
+  wasLeft(name: unknown): boolean {
+    return typeof name === "string" && this.#left.has(name);
+  }
+
+  /** The data that earlier updates have left for a resource. The second `check` of a replacement has no state. */
+  leftFor(urn: string): readonly string[] {
+    return this.#leftFor.get(urn) ?? [];
+  }
+}

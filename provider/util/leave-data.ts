@@ -1,0 +1,50 @@
+// The stack's configuration `cosi:leaveData` maps the name of data that an update leaves behind to its successor.
+import { shellWord } from "./shell-word";
+import { isRecord, tryParseJson } from "./values";
+
+export const leaveDataKey = "cosi:leaveData";
+
+/** The parsed value of `cosi:leaveData`. */
+export class LeaveData {
+  readonly #successors: ReadonlyMap<string, string>;
+  readonly #isMalformed: boolean;
+
+  /** @param text The JSON that Pulumi passes for the key, if the stack has it. */
+  constructor(text = "{}") {
+    const value = tryParseJson(text);
+    this.#isMalformed = !isRecord(value);
+    // The CLI stores a name that consists of digits as a number.
+    const entries = Object.entries(isRecord(value) ? value : {});
+    this.#successors = new Map(entries.map(([name, successor]) => [name, String(successor)]));
+  }
+
+  /** The successors that the configuration gives the data with any of these names. */
+  successorsOf(names: readonly unknown[]): string[] {
+    return names.flatMap((name) => (typeof name === "string" ? (this.#successors.get(name) ?? []) : []));
+  }
+
+  /**
+   * True if the configuration has this move.
+   *
+   * @param old The ID and the name of the old data.
+   * @param successor The name of the new data, and that of its resource.
+   */
+  accepts(old: readonly unknown[], successor: readonly unknown[]): boolean {
+    return this.successorsOf(old).some((name) => successor.includes(name));
+  }
+
+  /** The names of the data whose successor has one of these names. */
+  predecessorsOf(successor: readonly unknown[]): string[] {
+    return [...this.#successors].filter(([, name]) => successor.includes(name)).map(([old]) => old);
+  }
+
+  /** The sentence with the command that accepts a move. */
+  advice(old: string, successor: string): string {
+    const reset = this.#isMalformed
+      ? `remove the present value, which is not a map, with \`pulumi config rm ${leaveDataKey}\`. Then `
+      : "";
+    // Without `--plaintext`, the CLI rejects a generated name as a possible secret if the key contains a word such as "pass".
+    const command = `pulumi config set --path ${shellWord(`${leaveDataKey}[${JSON.stringify(old)}]`)} ${shellWord(successor)} --plaintext`;
+    return `To leave the data on purpose, ${reset}run \`${command}\`.`;
+  }
+}

@@ -1,0 +1,56 @@
+// Moves from one bucket to a new, empty one, and the configuration with which the model's user accepts them.
+import { bucketIn, logicalName, type BucketSpec } from "./program";
+import { isForced, mayBeReplaced, successorOf } from "./replacements";
+import { addressOf, isFullUpdate, partsOf, viewsOf, type Run, type StackModel } from "./world";
+
+/** `cosi:leaveData` of a user who knows the stack: it gives each bucket in the state the resource in its slot. */
+export function intendedMoves({ program, inForce, state }: StackModel): Record<string, string> {
+  const moves = inForce.flatMap((earlier) =>
+    earlier.buckets.flatMap((bucket) => {
+      const successor = bucketIn(program, bucket.slot);
+      const addresses = viewsOf(state).flatMap((view) => addressOf(earlier, bucket, view) ?? []);
+      return successor
+        ? addresses.map((each) => [partsOf(each)[1], logicalName(successor.name)] as const)
+        : [];
+    }),
+  );
+  return Object.fromEntries(moves);
+}
+
+/** True if the program replaces a bucket, or removes one while it adds another. */
+export function mayLeaveData(run: Run): boolean {
+  const earlier = run.stack.inForce.flatMap(({ buckets }) => buckets);
+  const isNew = (bucket: BucketSpec) => !earlier.every((each) => successorOf(run, each) === bucket);
+  return earlier.some((bucket) => {
+    const later = successorOf(run, bucket);
+    return later === undefined ? run.stack.program.buckets.some(isNew) : mayBeReplaced(run, later);
+  });
+}
+
+export const moveInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
+  *"an application moves to an empty bucket only if the configuration has that move"(run) {
+    const { stack, command, before, after, stateAfter } = run;
+    const [earlier, ...partial] = stack.inForce;
+    if (!isFullUpdate(run) || earlier === undefined || partial.length > 0 || stack.hasImported) return;
+    for (const bucket of earlier.buckets) {
+      const later = bucketIn(stack.program, bucket.slot);
+      // A workload shows the move of an AppBucket, whatever its name. Any other resource shows only its replacement.
+      const isShown =
+        later !== undefined && ((bucket.isApp && later.isApp) || successorOf(run, bucket) === later);
+      if (!isShown || later.adopts || isForced(run, later)) continue;
+      const [from, to] = [
+        addressOf(earlier, bucket, stack.state),
+        addressOf(stack.program, later, stateAfter),
+      ];
+      if (from === undefined || to === undefined || partsOf(from)[1] === partsOf(to)[1]) continue;
+      const isLeft = before.buckets.has(from) && after.buckets.has(from) && bucket.policy === "Retain";
+      // The program may still have the bucket in another resource, and a return finds it deleted by hand.
+      const isKept = stack.program.buckets.some(
+        (each) => addressOf(stack.program, each, stateAfter) === from,
+      );
+      const isAccepted = partsOf(from)[1] in (command.leaveData ?? {}) || run.creators.has(to);
+      if (isLeft && !before.buckets.has(to) && !isKept && !isAccepted)
+        yield `${later.name} moved from ${from} to ${to}`;
+    }
+  },
+};
