@@ -43,6 +43,7 @@ export class AccessLifecycle {
   readonly #rotations: RotationLog;
   /** Background status writes, which must finish before the final status is written. */
   #progress = Promise.resolve();
+  #issuedAccount: string | undefined;
 
   constructor(
     private readonly ctx: RunContext,
@@ -106,6 +107,11 @@ export class AccessLifecycle {
     }
   }
 
+  /** Call once the driver has returned an account. If the caller then rejects it, `failed` keeps a record of it. */
+  issued(accountId: string): void {
+    this.#issuedAccount = accountId;
+  }
+
   /** @throws UnwantedGrantError if the account must be revoked at once. */
   async granted({
     name,
@@ -137,6 +143,7 @@ export class AccessLifecycle {
     let rolledBack = false;
     const cancelRotation = async (): Promise<void> => {
       const accountId = await this.#rotations.cancel(name, this.#accountId(found));
+      if (this.#issuedAccount !== undefined) await this.#rotations.keepUnused(name, this.#issuedAccount);
       if (accountId !== undefined) await this.hooks.writeStatus({ type: "rotationCancelled", accountId });
     };
     const rollBack = async (): Promise<void> => {

@@ -70,6 +70,15 @@ export class RotationLog {
     return reactivated?.account;
   }
 
+  /** Records an account that has the key of the active one. Like a waiting key, it is revoked when the access is deleted. */
+  async keepUnused(name: string, account: string): Promise<void> {
+    await this.#update((records) =>
+      records.some((record) => record.account === account)
+        ? records
+        : withAccount(records, { name, account, state: "retiring" }),
+    );
+  }
+
   /** Records the pending revoke of a replaced account. @returns True if it was already recorded. */
   async beginRevoke(record: AccountRecord): Promise<boolean> {
     const wasSent = isRevokeSent(record);

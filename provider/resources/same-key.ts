@@ -30,7 +30,7 @@ export function requireOtherKey(
   const leftover =
     accountId === replaced.credentials.key.accountId
       ? ""
-      : ` The new account ${accountId} was not revoked, because that could end the key that workloads use.`;
+      : ` The new account ${accountId} was not revoked, because that could end the key that workloads use. If you revert, delete it in the store once that key is unused.`;
   const deletion = object === undefined ? "" : ` delete ${object},`;
   throw new CosiError(
     "KeyStillValid",

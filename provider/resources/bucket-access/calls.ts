@@ -121,6 +121,7 @@ export async function grantAccess(
     await KeyVerifier.for(ctx, inputs, granted)?.requireWorking(
       KeyVerifier.for(ctx, inputs, replaced?.granted),
     );
+    lifecycle?.issued(accountId);
     return account;
   } catch (error) {
     throw await rollBackUnusable(ctx, inputs, reply, error);

@@ -6,6 +6,7 @@ import {
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accountsOf } from "../../../provider/lifecycle/account-record";
+import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
 import { errorWith } from "../../support/errors";
 import { failedResource, wire, type Properties } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
@@ -218,5 +219,32 @@ describe("the rotation of an access, step by step, on a real API server", functi
       old = (await accesses.create(inputs(1))).outputs;
       secret = (await secrets.create(asked.secret)).outputs;
     }
+  });
+
+  it("keeps a new account that has the old key until the access is deleted", async () => {
+    const credentials = {
+      accessKeyID: String(old["accessKeyId"]),
+      accessSecretKey: String(old["accessSecretKey"]),
+    };
+    const back = flow.driver.on("done", ({ rpc, request }) =>
+      Promise.resolve(
+        rpc === "grant" ? answers.granted(request.name, { ...s3Secrets(), ...credentials }) : undefined,
+      ),
+    );
+    for (const trigger of [2, 2]) {
+      await nextRun(old, trigger);
+      await assert.rejects(accesses.create(inputs(trigger)), errorWith("KeyStillValid"));
+    }
+    back();
+    await nextRun(old, 1);
+    const reverted = await accesses.update(old, inputs(1));
+    assert.equal(liveAccounts().length, 2);
+    const restored = { accountID: old["accountId"], accessGranted: true };
+    assert.deepEqual(await statusOf(flow.cluster, bucketAccessKind, asked.access), restored);
+
+    beginRun();
+    await secrets.delete(secret);
+    await accesses.delete(reverted);
+    await nothingIsLeft();
   });
 });
