@@ -127,7 +127,7 @@ export class States {
       if (name !== undefined && bucketId !== undefined) this.grants.add(accountNameOf(bucketId, name), owned);
     };
     addAccount(accountId, sent, entry);
-    for (const old of waitingKeys(state))
+    for (const old of waitingKeys(state, { withProvisional: true }))
       addAccount(old.accountId, sent && old.name, { ...entry, replacedAt: old.since });
     if (isHidden(at("driver")) || isHidden(at("retiredAccounts"))) return false;
     return sent !== undefined || !isHidden(at("accountId"));

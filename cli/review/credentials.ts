@@ -117,7 +117,7 @@ function accessFindings(step: PlannedStep, context: PreviewContext): Finding[] {
 function keptKeyFinding(step: PlannedStep, context: PreviewContext): Finding | undefined {
   const { before, after } = step;
   if (isAdopted(before) || hasNoAccount(before) || hasNoKeys(before)) return undefined;
-  const holders = context.holdersOf(context.secretOf(before), false).map(({ object }) => object);
+  const holders = context.holdersOf(context.secretOf(before), false);
   const decision = predictRevoke(step, holders);
   if (decision.action !== "keep") return undefined;
   const rotated = finding(step, "credential-rotated", before, context);
@@ -125,7 +125,7 @@ function keptKeyFinding(step: PlannedStep, context: PreviewContext): Finding | u
   const duration =
     decision.reason === "overlap"
       ? `for ${hours} ${hours === 1 ? "hour" : "hours"}`
-      : `until you restart ${holders.join(", ")}`;
+      : `until you restart ${holders.map(({ object }) => object).join(", ")}`;
   const what = `${rotated.what}; the old key stays valid ${duration}, and the first update after that revokes it`;
   return { ...rotated, what };
 }
@@ -140,7 +140,11 @@ function reissue(step: PlannedStep, context: PreviewContext): Finding[] {
 /** The waiting keys that this step revokes if no Pod uses them. */
 function dueKeys(step: PlannedStep): VisibleKey[] {
   if (!["update", "replace", "delete"].includes(step.op)) return [];
-  return waitingKeys(step.before).filter((key) => predictRevoke(step, [], key).action === "revoke");
+  // A provisional key that is still valid causes an update in the run that follows its rotation.
+  const withProvisional = step.op === "update" && step.before?.inputs["__replaces"] !== undefined;
+  return waitingKeys(step.before, { withProvisional }).filter(
+    (key) => predictRevoke(step, [], key).action === "revoke",
+  );
 }
 
 function waitingFindings(step: PlannedStep, context: PreviewContext): Finding[] {
@@ -158,7 +162,8 @@ function waitingFindings(step: PlannedStep, context: PreviewContext): Finding[] 
     }
     // Only the update can see whether Pods still hold the key.
     const mayStay =
-      context.secretOf(step.before) !== undefined && predictRevoke(step, ["a Pod"], key).action === "keep";
+      context.secretOf(step.before) !== undefined &&
+      predictRevoke(step, [{ losesNarrowedKey: false }], key).action === "keep";
     const outcome = mayStay
       ? `stays valid while Pods use it, and is revoked if they have restarted; ${revokeNowAdvice}`
       : "is revoked; consumers that still use it lose access";
@@ -193,14 +198,16 @@ function disruptedHolders(step: PlannedStep, context: PreviewContext): Finding[]
       object,
       secret,
       what: `${object} reads Secret ${secret} and loses access, unless it restarts before the old key is revoked`,
-      why: "neither the Secret's podAnnotations nor restartWorkloads restarts it",
+      why: "the update does not restart it",
     }));
 }
 
 /** After a failed update, the old state entry's accounts are also listed by the new entry, which decides about them. */
 function accountsOfSuccessor({ urn, isLeftOver }: PlannedStep, { stepsByUrn }: PreviewContext): string[] {
   const successors = isLeftOver ? (stepsByUrn.get(urn) ?? []).filter((step) => !step.isLeftOver) : [];
-  return successors.flatMap(({ before }) => waitingKeys(before)).map(({ accountId }) => accountId);
+  return successors
+    .flatMap(({ before }) => waitingKeys(before, { withProvisional: true }))
+    .map(({ accountId }) => accountId);
 }
 
 function bundledAccountFindings(step: PlannedStep, context: PreviewContext): Finding[] {

@@ -4,6 +4,7 @@ import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
 import { hiddenOrValue, readable } from "./values";
+import { isOfAppComponent } from "./written-inputs";
 
 /** By type, the input whose change replaces the Pods. Jobs are left out, because a preview cannot see if they run. */
 const podInputs: ReadonlyMap<string, string> = new Map([
@@ -20,6 +21,8 @@ export interface KeyHolder {
   readonly object: string;
   /** It reads the Secret only as files, which the kubelet updates. */
   readonly readsFiles: boolean;
+  /** Its component revokes a key that loses rights, as it would a leaked one. */
+  readonly losesNarrowedKey: boolean;
 }
 
 /**
@@ -32,10 +35,15 @@ export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
   const secrets = steps.filter(({ type }) => resourceTypes.get(type)?.writesSecret !== undefined);
   const storedSecrets = inputsByPath(secrets.map(({ before }) => before));
   const plannedSecrets = inputsByPath(secrets.map(({ after }) => after));
+  const ofApps = inputsByPath(
+    secrets.filter(isOfAppComponent).flatMap(({ before, after }) => [before, after]),
+  );
   const references = Map.groupBy(steps.flatMap(secretReferences), ({ secret }) => secret);
   return (secret = "", isEarlier) => {
     const written = (isEarlier ? storedSecrets : plannedSecrets).get(secret);
-    const isRestarted = written?.["restartWorkloads"] === true;
+    const isManaged = written !== undefined && ofApps.has(secret) && written["restartWorkloads"] !== false;
+    // Without the input, only the update that replaces a key restarts its workloads.
+    const isRestarted = isManaged && (!isEarlier || written["restartWorkloads"] === true);
     const restarts = (step: PlannedStep) =>
       isRestarted ||
       usesReloader(step, secret, written?.["annotations"]) ||
@@ -47,6 +55,7 @@ export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
         step,
         object: `${typeName(step.type)}/${step.name}`,
         readsFiles: uses.every(({ path }) => /volumes/i.test(path)),
+        losesNarrowedKey: isManaged,
       }));
   };
 }

@@ -7,8 +7,10 @@ import {
   type RotationSchedule,
   type WaitingKey,
 } from "../../provider/keys/waiting-key";
+import type { KeyHolder } from "./key-holders";
 import type { PlannedState, PlannedStep } from "./preview";
 import { hasNoAccount, hasNoKeys } from "./resources";
+import { losesRights } from "./rights";
 import { hiddenOrValue, isHidden, readable, readableText } from "./values";
 
 /** The visible fields of a waiting key. */
@@ -18,7 +20,8 @@ export interface VisibleKey extends Pick<WaitingKey, "accountId" | "since" | "ca
 
 export const revokeNowAdvice = "to revoke it now, set rotation.overlapHours to 0 and run pulumi up";
 
-export function waitingKeys(state: PlannedState | undefined): VisibleKey[] {
+/** @param withProvisional Also lists the keys that the update which replaced them has probably revoked. */
+export function waitingKeys(state: PlannedState | undefined, { withProvisional = false } = {}): VisibleKey[] {
   const listed = state?.outputs["retiredAccounts"];
   // A refresh encrypts a list of release 0.4.0, whose entries contain secrets. It then counts as one key that is due.
   if (isHidden(listed)) return [{ accountId: "[secret]", since: "", cause: "trigger", overlapHours: 0 }];
@@ -26,14 +29,15 @@ export function waitingKeys(state: PlannedState | undefined): VisibleKey[] {
     const [accountId, name, since = "", cause] = ["accountId", "name", "since", "cause"].map((key) =>
       readable(hiddenOrValue(entry, key)),
     );
-    if (accountId === undefined) return [];
+    if (accountId === undefined || (hiddenOrValue(entry, "isProvisional") === true && !withProvisional))
+      return [];
     const overlapHours = hiddenOrValue(entry, "overlapHours");
     return [
       {
         accountId,
         since,
         ...(name === undefined ? {} : { name }),
-        ...(cause === "routine" || cause === "trigger" ? { cause } : {}),
+        ...(cause === "routine" || cause === "trigger" || cause === "narrowing" ? { cause } : {}),
         ...(typeof overlapHours === "number" ? { overlapHours } : {}),
       },
     ];
@@ -61,14 +65,16 @@ export function rotationOf(state: PlannedState | undefined): RotationSchedule {
  */
 export function predictRevoke(
   step: PlannedStep,
-  staying: readonly unknown[],
+  staying: readonly Pick<KeyHolder, "losesNarrowedKey">[],
   waiting?: VisibleKey,
 ): RevokeDecision {
   const { op, before, after } = step;
   const rotation = rotationOf(after);
   const cause = causeOf(step);
+  const isNarrowed =
+    waiting === undefined && staying.some((holder) => holder.losesNarrowedKey) && losesRights(step);
   return decideRevoke({
-    cause: cause === "routine" ? (waiting?.cause ?? cause) : cause,
+    cause: cause === "routine" ? (waiting?.cause ?? (isNarrowed ? "narrowing" : cause)) : cause,
     replacement: op === "update" && (hasNoAccount(before) || hasNoKeys(before)) ? "notGranted" : undefined,
     listed: true,
     overlap: overlapOf(

@@ -4,7 +4,7 @@ import {
   rightsParameters,
   type KeyRights,
 } from "../../provider/contracts/extension/key-rights";
-import type { WiderMode } from "./mode";
+import { modeKeys, rightsOfMode, type WiderMode } from "./mode";
 import type { PlannedStep } from "./preview";
 import { isAccess, isAdopted } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown } from "./values";
@@ -40,6 +40,22 @@ export function widerRights(step: PlannedStep): WiderMode[] {
       },
     ];
   });
+}
+
+/** True if the preview shows that an access loses a right. A hidden value proves nothing. */
+export function losesRights({ before, after }: PlannedStep): boolean {
+  const [previous, next] = [before, after].map((state) => state?.inputs["parameters"]);
+  if (isAdopted(before) || isAdopted(after) || isHidden(previous) || isHidden(next)) return false;
+  const losesMode = modeKeys.some((key) => {
+    const [had, has] = [previous, next]
+      .map((parameters) => hiddenOrValue(parameters, key))
+      .map((mode) => rightsOfMode(isHidden(mode) ? null : textOf(mode)));
+    return has !== undefined && had?.some((right) => !has.includes(right)) === true;
+  });
+  const [widest, narrowest] = [rightsOf(next, "widest"), rightsOf(previous, "narrowest")];
+  return (
+    losesMode || rightsParameters.some((key) => rightDefinitions[key].gain(widest, narrowest) !== undefined)
+  );
 }
 
 function rightsOf(parameters: unknown, whenHidden: "narrowest" | "widest"): KeyRights {

@@ -1,6 +1,7 @@
 // Lists the keys of an access: those of the state, and the others that the store has.
 import { keyTimesOf, timestamp } from "../../provider/keys/key-times";
 import { isUnchecked } from "../../provider/keys/lineage";
+import { isLeftOver } from "../../provider/keys/revoked-keys";
 import type { SecretUser } from "../../provider/keys/secret-users";
 import { overlapEnd, waitingKeysOf, type WaitingKey } from "../../provider/keys/waiting-key";
 import { readList, readRecord } from "../../provider/util/values";
@@ -21,10 +22,11 @@ export function keysOf({ entry, leftOvers }: StoredAccess, observed: Observation
     ({ outputs }) => !waiting.some(({ accountId }) => accountId === outputs["accountId"]),
   );
   // The state lists a revoked key until the next update. It matters only while Pods hold it.
-  const remaining = waiting.filter(
-    ({ accountId, name }) =>
-      isUnchecked(revoked) || !revoked?.includes(accountId) || holdersOfKey(name)?.length,
-  );
+  const isRevoked = (old: WaitingKey) =>
+    revoked === undefined || isUnchecked(revoked)
+      ? isLeftOver(secret?.live, old)
+      : revoked.includes(old.accountId);
+  const remaining = waiting.filter((old) => !isRevoked(old) || holdersOfKey(old.name)?.length);
   return [
     {
       role: "current",

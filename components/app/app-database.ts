@@ -84,10 +84,11 @@ export interface AppLoginArgs extends ClusterArgs, SecretKeysArgs {
    */
   rotation?: BucketAccessRotation;
   /**
-   * When the Secret's data changes, restarts the Deployments, StatefulSets and DaemonSets whose Pods use it, whoever
-   * deployed them, and waits until they are available again. Setting this input restarts nothing.
+   * Which changes restart the Deployments, StatefulSets and DaemonSets that use the Secret, whoever deployed them.
+   * `true`: any change of its data, and a denied restart fails the update. `false`: none, which suits an application
+   * that rereads its mounted Secret. Setting this input restarts nothing.
    *
-   * @default false
+   * @default a new key restarts the workloads that would keep the old one
    */
   restartWorkloads?: pulumi.Input<boolean>;
   /**

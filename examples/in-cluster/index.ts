@@ -35,11 +35,7 @@ const namespace = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" }
 
 const rotation = { trigger: config.get("rotation") ?? "1" };
 
-const photos = new cosi.AppBucket(
-  "photos",
-  { namespace, driver, restartWorkloads: true, rotation },
-  { provider },
-);
+const photos = new cosi.AppBucket("photos", { namespace, driver, rotation }, { provider });
 
 new k8s.helm.v4.Chart(
   "web",

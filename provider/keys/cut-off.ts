@@ -1,5 +1,5 @@
-// A new `rotation.trigger` revokes the old key even if Pods still use it. This file warns of that in the preview. A
-// preview does not contact the cluster, so the warning rests on the workloads in the stack's state.
+// With `restartWorkloads: false`, a new `rotation.trigger` revokes the old key under the Pods that use it. This file warns
+// of that in the preview. A preview does not contact the cluster, so the warning rests on the workloads in the state.
 import { checksumAnnotation } from "../kubernetes/names";
 import { describe, secretKind, type ObjectReference } from "../kubernetes/object";
 import type { AccessRecord } from "../run/access-records";
@@ -19,7 +19,7 @@ export async function warnOfCutOff(
   rotation: RotationSchedule | undefined,
 ): Promise<void> {
   if (secret === undefined || replaced === undefined || replaced.adopted) return;
-  if (secret.restartWorkloads === true || !isTriggered(replaced.account.rotation, rotation)) return;
+  if (secret.restartWorkloads !== false || !isTriggered(replaced.account.rotation, rotation)) return;
   // A program that sets `whenInUse` or an overlap has already chosen what happens to Pods with the old key.
   if (rotation?.whenInUse !== undefined || (rotation?.overlapHours ?? 0) !== 0) return;
   const state = await ctx.state.read();
@@ -29,7 +29,7 @@ export async function warnOfCutOff(
   const text =
     `Workloads that use ${describe(secretKind, used)} without its podAnnotations will lose access, unless they ` +
     "restart or reload it within two minutes, because a new rotation.trigger also revokes a key that is in use. To " +
-    "restart them in this update, set restartWorkloads.";
+    "restart them in this update, remove restartWorkloads: false.";
   ctx.log.warn("access", replaced.account.label, withCode("RestartNeeded", text));
 }
 

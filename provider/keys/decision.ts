@@ -4,8 +4,10 @@
 
 /** Why a key is due to be revoked. */
 export type RevokeCause =
-  /** A schedule, a change of rights or a revert has replaced the key. */
+  /** A schedule, a revert or another edit has replaced the key. */
   | "routine"
+  /** The key of an app component is known to have rights that its successor lacks. */
+  | "narrowing"
   /** `rotation.trigger` has changed, so the key may have leaked. */
   | "trigger"
   /** The access has moved to another bucket or Driver. */
@@ -146,13 +148,15 @@ function canStay(cause: RevokeCause): boolean {
   return cause !== "move" && cause !== "removal";
 }
 
-/**
- * True if the key stays valid for Pods that nothing restarts. After a `trigger` the key may have leaked, so the default is
- * to revoke it.
- */
+/** True if the key may have leaked, or opens more than the program allows now. Pods do not keep such a key valid by default. */
+export function isUrgent(cause: RevokeCause | undefined): boolean {
+  return cause === "trigger" || cause === "narrowing" || cause === "move";
+}
+
+/** True if the key stays valid for Pods that nothing restarts. */
 export function staysForPods({ cause, whenInUse }: Pick<RevokeFacts, "cause" | "whenInUse">): boolean {
   // Equivalent mutant: `"revoke"` to `""`, because the value is only compared with "keep".
-  return canStay(cause) && (whenInUse ?? (cause === "trigger" ? "revoke" : "keep")) === "keep";
+  return canStay(cause) && (whenInUse ?? (isUrgent(cause) ? "revoke" : "keep")) === "keep";
 }
 
 /** What a caller knows about a key whose Pods are not looked up. An absent fact does not apply. */

@@ -6,6 +6,7 @@ import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
 import { decideRevoke, type Holders, type RevokeFacts } from "./decision";
 import {
+  dependsOnDefaultRestart,
   expectedToMove,
   holdersAfterRevert,
   holdersBeforeReissue,
@@ -22,11 +23,23 @@ import {
 } from "./known-secrets";
 import { awaitsAdoption, lacksNewKey, readSecret, type LiveSecret } from "./live-secret";
 import { overwriteTime, periodOfRevertedKey, type KeyPeriod } from "./periods";
+import { isRecordedAsRevoked } from "./revoked-keys";
 import { isRunning, listSecretUsers, type SecretUser } from "./secret-users";
-import { limitsOf, secretsOf, situationFacts, waitVariable, type Situation } from "./situation";
+import {
+  limitsOf,
+  restartModeOf,
+  secretsOf,
+  situationFacts,
+  waitVariable,
+  type RestartMode,
+  type Situation,
+} from "./situation";
 
 /** A key that is due to be revoked. */
-export interface OldKey extends Pick<Situation, "method" | "key" | "successor" | "isDeclared" | "isForced"> {
+export interface OldKey extends Pick<
+  Situation,
+  "method" | "key" | "successor" | "isDeclared" | "isForced" | "hasEnded"
+> {
   readonly account: Account;
   /** When Pulumi's call began. A call that revokes several keys has one time limit for all of them. */
   readonly startedAt: number;
@@ -49,8 +62,13 @@ export interface GatheredFacts extends RevokeFacts {
   readonly onFormerSecret?: readonly SecretUser[];
   /** A time by which a newer key had replaced the old key in the Secret. Absent if none has. */
   readonly overwrittenAt?: number | undefined;
-  /** The Pods that have `podAnnotations`, or that `restartWorkloads` covers. */
+  /** The Pods that have `podAnnotations`, or that the update restarts. */
   readonly expectedToMove?: readonly SecretUser[];
+  /** See {@link dependsOnDefaultRestart}. */
+  readonly dependsOnDefaultRestart?: boolean;
+  readonly restartMode?: RestartMode;
+  /** The Secret records that an earlier run has revoked the key. */
+  readonly wasRevoked?: boolean;
 }
 
 /** Gathers the facts about a key that a rotation, a move or a removal is about to revoke. */
@@ -59,18 +77,23 @@ export async function gatherRevokeFacts(
   old: OldKey,
   observed: Observations = {},
 ): Promise<GatheredFacts> {
-  const { method, account, successor, startedAt } = old;
+  const { method, account, key, successor, startedAt } = old;
   const waited = Date.now() - startedAt;
   const limits = limitsOf((successor ?? account).rotation, waited, process.env[waitVariable]);
-  const situation = { ...situationOf(ctx, old), waitedMs: limits.mayWait ? waited : undefined };
+  const situation = { ...situationOf(ctx, old, observed), waitedMs: limits.mayWait ? waited : undefined };
   const [secret, ...outgoing] = secretsOf(situation);
-  const facts = { ...observed, ...situationFacts(situation, Date.now()), ...limits, secret };
+  const restartMode = restartModeOf(situation.declaredSecret);
+  const facts = { ...observed, ...situationFacts(situation, Date.now()), ...limits, secret, restartMode };
+  const revoked = { isGone: true, wasRevoked: true };
+  if (isRecordedAsRevoked(ctx, old)) return { ...facts, ...revoked };
   // A `create` always lists the Pods, because its warning names their workloads.
-  if (secret === undefined || (!mayEnd(facts) && method !== "create")) return facts;
+  if (secret === undefined || !(mayEnd(facts) || method === "create" || key.isProvisional === true))
+    return facts;
 
   return withCluster(ctx, facts, async (client) => {
     const current = await findCurrentSecret(client, secret, method === "delete" ? undefined : account);
     const { live } = current;
+    if (isRecordedAsRevoked(ctx, old, live)) return revoked;
     if (lacksNewKey(situation, secret, live)) return { secret: current.secret, replacement: "notInSecret" };
     const { secrets, denied } = await listUsersOfSecrets(ctx, client, account, current, outgoing);
     if (successor === undefined && ctx.accesses.hasLostSecretEntry(account))
@@ -85,6 +108,7 @@ export async function gatherRevokeFacts(
       overwrittenAt,
       holders: holdersOf(withSecretNotes(situation, live), usage, Date.now()),
       expectedToMove: expectedToMove(situation, usage),
+      dependsOnDefaultRestart: dependsOnDefaultRestart(situation, usage),
       mayCatchUp: mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0)),
     };
   });
@@ -96,10 +120,11 @@ function mayEnd(facts: RevokeFacts): boolean {
   return facts.replacement === undefined && !(facts.shared === true && facts.cause === "removal");
 }
 
-function situationOf(ctx: RunContext, old: OldKey): Situation {
+export function situationOf(ctx: RunContext, old: OldKey, { adopted }: Observations = {}): Situation {
   const { record } = old.account;
   return {
     ...old,
+    isAdopted: adopted,
     replaced: record.replaced,
     declaredSecret: record.secret,
     removedSecrets: ctx.accesses.removedSecretsOf(old.account),

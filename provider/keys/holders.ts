@@ -2,14 +2,14 @@
 // times are in milliseconds since the epoch.
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { checksumAnnotation, leftBehindAnnotation } from "../kubernetes/names";
-import { rollingKinds } from "../kubernetes/workloads";
+import { rollingKinds, stopsForRestart } from "../kubernetes/workloads";
 import type { CosiError } from "../util/errors";
-import type { Holders, RevokeFacts } from "./decision";
+import { isUrgent, type Holders, type RevokeFacts } from "./decision";
 import type { SecretUsage } from "./known-secrets";
 import { annotationOf, type LiveSecret } from "./live-secret";
 import { expectedOverwriteTime, mayHold, mayPredate, type KeyPeriod } from "./periods";
 import { isRunning, type SecretUser } from "./secret-users";
-import { fateOfBuckets, type Situation } from "./situation";
+import { fateOfBuckets, restartModeOf, restartScopeOf, type Situation } from "./situation";
 
 /** The time that Pods get to pick up a changed Secret. The kubelet updates a mounted Secret within about 90 seconds. */
 const catchUpMs = 120_000;
@@ -40,9 +40,10 @@ export function holdersOf(
   usage: readonly SecretUsage[],
   now: number,
 ): Holders<SecretUser> {
-  const { leaving, upcoming, staying } = sortHolders(usage, now, (pod, period) =>
-    groupInRotation(pod, period, situation),
-  );
+  const { leaving, upcoming, staying } = sortHolders(usage, now, (pod, period) => {
+    const group = groupInRotation(pod, period, situation);
+    return group === "leaving" && hasMissedDefaultRestart(pod, period, situation) ? "staying" : group;
+  });
   const starting = usage.flatMap(({ period, pods }) =>
     pods.filter((pod) => mayHaveJustStarted(pod, period, situation)),
   );
@@ -98,6 +99,16 @@ function mayHaveJustStarted(pod: SecretUser, { until }: KeyPeriod, situation: Si
   return isJustWritten && typeof until === "number" && !isRunning(pod) && mayPredate(pod, until);
 }
 
+/**
+ * True if the time is up for a rollout that the program has not asked for. Failing for it would keep a leaked key valid, and
+ * would fail a schedule, so its Pods count as Pods that nothing restarts.
+ */
+function hasMissedDefaultRestart(pod: SecretUser, period: KeyPeriod, situation: Situation): boolean {
+  const { declaredSecret, waitedMs } = situation;
+  if (waitedMs !== undefined || restartModeOf(declaredSecret) !== "byDefault") return false;
+  return !meansOfRollout(pod, situation, period).isAnnotated;
+}
+
 /** What moves a holder to the new key. `undefined` if the Pod has the new key, or in a prediction will have it. */
 function groupInRotation(pod: SecretUser, period: KeyPeriod, situation: Situation): Group | undefined {
   const { method, key } = situation;
@@ -111,9 +122,9 @@ function groupInRotation(pod: SecretUser, period: KeyPeriod, situation: Situatio
   if (method === "create") return expectsRollout ? undefined : "staying";
   if (pod.workload.isReplacingPod) {
     // An `update` of the access precedes the workloads. If our rollout is stuck, a later step of this update may bring the
-    // fix, and waiting here would block that step. After a `trigger` the key may have leaked, and the update must not
-    // succeed while the key is valid, so it waits anyway.
-    const mayBeRepaired = method === "update" && key.cause !== "trigger" && isRolledOutByUs;
+    // fix, and waiting here would block that step. But the update must not succeed while a leaked or wider key
+    // is valid, so for such a key it waits anyway.
+    const mayBeRepaired = method === "update" && !isUrgent(key.cause) && isRolledOutByUs;
     return mayBeRepaired ? "upcoming" : "leaving";
   }
   if (isAnnotated && hasRolledOut(pod, period, situation)) return undefined;
@@ -131,13 +142,13 @@ function hasRolledOut({ readAt }: SecretUser, { until }: KeyPeriod, situation: S
   return typeof until === "number" && readAt > expectedOverwriteAt;
 }
 
-/** The group of a Pod that `podAnnotations` or `restartWorkloads` should roll out, although no rollout is running. */
+/** The group of a Pod that `podAnnotations` or a restart should roll out, although no rollout is running. */
 function groupBeforeRollout(situation: Situation, { isAnnotated }: { isAnnotated: boolean }): Group {
   const { method, successor, isDeclared, isUnfinished } = situation;
   // The retry of a failed update has yet to update the workloads. If the last update finished and did not restart this
   // Pod, then another stack or a copied manifest deploys its annotations, so expect no rollout.
   if (method === "update") return isUnfinished === true ? "upcoming" : "staying";
-  // `restartWorkloads` marks a Pod as leaving only once it has started the restart (see revoke.ts).
+  // A Pod counts as leaving only once its restart has started (see revoke.ts).
   if (!isAnnotated) return "staying";
   // If Pulumi deletes an access before it creates the replacement, the workloads roll out only after this delete.
   if (successor === undefined && isDeclared === true) return "staying";
@@ -149,21 +160,40 @@ function hasWaitedLessThan({ waitedMs }: Situation, limitMs: number): boolean {
   return waitedMs !== undefined && waitedMs < limitMs;
 }
 
-/** Whether the Pod has the Secret's `podAnnotations`, and whether `restartWorkloads` covers its workload. */
-function meansOfRollout({ annotations, workload }: SecretUser, situation: Situation, { secret }: KeyPeriod) {
-  const { account, key, declaredSecret } = situation;
+/** Whether the Pod has the Secret's `podAnnotations`, and whether the update restarts its workload. */
+function meansOfRollout(pod: SecretUser, situation: Situation, { secret }: KeyPeriod) {
+  const { annotations } = pod;
+  const { account, key } = situation;
   // A program can also put the `checksum` output of the access into an annotation with a name of its own.
   const checksums = [key, ...account.waitingKeys, account.credentials?.key].map((one) => one?.checksum);
   return {
     isAnnotated:
       checksumAnnotation(secret.name) in annotations ||
       Object.values(annotations).some((value) => checksums.includes(value)),
-    isRestarted:
-      declaredSecret?.restartWorkloads === true && rollingKinds.some(({ kind }) => kind === workload.kind),
+    isRestarted: isRestartedByUs(pod, situation),
   };
 }
 
-/** The Pods that `podAnnotations` or `restartWorkloads` should roll out. See `markLeftBehind` for those that stay. */
+function isRestartedByUs({ workload }: SecretUser, situation: Situation): boolean {
+  const mode = restartModeOf(situation.declaredSecret);
+  if (mode !== "byDefault")
+    return mode === "always" && rollingKinds.some(({ kind }) => kind === workload.kind);
+  return (
+    workload.object !== undefined && !(restartScopeOf(situation).avoidsDowntime && stopsForRestart(workload))
+  );
+}
+
+/** True if a Pod holds the key, and only a restart that the program has not asked for would move it. That can fail. */
+export function dependsOnDefaultRestart(situation: Situation, usage: readonly SecretUsage[]): boolean {
+  if (restartModeOf(situation.declaredSecret) !== "byDefault") return false;
+  return usage.some(({ period, pods }) =>
+    pods.some(
+      (pod) => mayHold(pod, period) && !pod.isKeyless && !meansOfRollout(pod, situation, period).isAnnotated,
+    ),
+  );
+}
+
+/** The Pods that `podAnnotations` or a restart should roll out. See `markLeftBehind` for those that stay. */
 export function expectedToMove(situation: Situation, usage: readonly SecretUsage[]): SecretUser[] {
   return usage.flatMap(({ period, pods }) =>
     pods.filter((pod) => {

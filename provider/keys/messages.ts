@@ -3,6 +3,7 @@ import { wholeSeconds } from "../driver/progress";
 import { describe, secretKind } from "../kubernetes/object";
 import { rollingKinds } from "../kubernetes/workloads";
 import type { RunContext } from "../run/context";
+import type { DeferredFailure } from "../run/old-keys";
 import { errorDetail, withCode, type ErrorCode } from "../util/errors";
 import { staysForPods, type Holders, type RevokeDecision } from "./decision";
 import type { GatheredFacts } from "./facts";
@@ -48,9 +49,34 @@ export function workloadsOf({ holders }: GatheredFacts, group?: keyof Holders): 
 }
 
 function workloadNames(pods: readonly SecretUser[]): string {
-  const all = [...new Set(pods.map(workloadName))];
+  return nameList(pods.map(workloadName));
+}
+
+function nameList(names: readonly string[]): string {
+  const all = [...new Set(names)];
   const others = all.length - maxNamedWorkloads;
   return all.slice(0, maxNamedWorkloads).join(", ") + (others > 0 ? ` and ${others} more` : "");
+}
+
+/** The one error for everything that the deletes of old keys have noted. Its code is that of the most serious kind. */
+export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCode, string] {
+  const texts: Record<DeferredFailure["code"], (names: string) => string> = {
+    KeyStillValid: (names) =>
+      `The driver reported a revoke, but the old keys of these accounts still work: ${names}. Delete those accounts ` +
+      "in the store, because no later update tracks them.",
+    OldKeyInUse: (names) =>
+      `These workloads were not restarted, and their old key is revoked: ${names}. Restart them to give them the new key.`,
+    WorkloadUnavailable: (names) =>
+      `These workloads did not become available after their restart: ${names}. Fix them.`,
+  };
+  const codes = (Object.keys(texts) as DeferredFailure["code"][]).filter((code) =>
+    failures.some((failure) => failure.code === code),
+  );
+  const sentences = codes.map((code) =>
+    texts[code](nameList(failures.flatMap((failure) => (failure.code === code ? failure.subjects : [])))),
+  );
+  const end = "Then run `pulumi up` again to finish the update, which fails for this only once.";
+  return [codes[0] ?? "OldKeyInUse", [...sentences, end].join(" ")];
 }
 
 /** The progress line of a wait. Terminals cut a long line, so it starts with the workloads. */
@@ -76,8 +102,8 @@ export function waitingLine(
  * those annotations, none will start, and the key is then revoked. This returns the sentence that warns of that.
  */
 function cutOffNotice(facts: GatheredFacts): string {
-  const { holders, secret } = facts;
-  if (typeof holders !== "object" || secret?.restartWorkloads === true || staysForPods(facts)) return "";
+  const { holders } = facts;
+  if (typeof holders !== "object" || facts.restartMode !== "never" || staysForPods(facts)) return "";
   const isIdle = (pod: SecretUser) =>
     isRunning(pod) && pod.terminatesAt === undefined && !pod.workload.isReplacingPod;
   return holders.leaving.some(isIdle) ? ". They lose access unless a rollout starts within two minutes." : "";
@@ -189,15 +215,15 @@ function formerSecretAdvice(facts: GatheredFacts): string {
 }
 
 /** Advice on how later rotations can restart the Pods that stay. Each sentence starts with a space, to be appended. */
-function preventionAdvice({ holders, secret, adopted }: GatheredFacts): string {
+function preventionAdvice({ holders, restartMode, adopted }: GatheredFacts): string {
   const workloads = typeof holders === "object" ? holders.staying.map(({ workload }) => workload) : [];
   const canRollOut = workloads.some(
     ({ kind, obstacle }) => obstacle === undefined && rollingKinds.some((known) => known.kind === kind),
   );
   const restart =
-    canRollOut && secret?.restartWorkloads !== true
-      ? " To restart them in later rotations, put podAnnotations in their Pod template, or set restartWorkloads on " +
-        "the AppBucket or AppDatabase."
+    canRollOut && restartMode === "never"
+      ? " To restart them in later rotations, put podAnnotations in their Pod template, or use an AppBucket or " +
+        "AppDatabase without restartWorkloads: false."
       : "";
   const hasJob = adopted !== true && workloads.some(({ obstacle }) => obstacle === "Job");
   return restart + (hasJob ? " To let Jobs finish during later rotations, set rotation.overlapHours." : "");
@@ -236,10 +262,19 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
   if (error === undefined || (holders === "forbidden" && cause === "removal")) return;
   const advice =
     holders === "forbidden" && facts.adopted !== true
-      ? ` To wait for them, allow listing Pods in ${secret?.namespace ?? ""}, or set rotation.overlapHours.`
+      ? ` To wait for them, allow listing Pods in ${secret?.namespace ?? ""}.`
       : "";
   const text = `Could not check whether Pods still use the old key in ${secretOf(facts)}.${advice}`;
   ctx.log.warn("access", access, withCode("PodsUnchecked", `${text} ${errorDetail(error)}`));
+}
+
+/** Why a routine rotation does not start. */
+export function cannotListPods(access: string, facts: GatheredFacts): string {
+  return (
+    `The key of access ${access} was not rotated, because you may not list the Pods that use ${secretOf(facts)}, and ` +
+    `they would lose access unnoticed. Allow \`list\` on Pods in ${facts.secret?.namespace ?? ""}. To revoke the old ` +
+    `key without regard to Pods, set rotation.whenInUse to "revoke".`
+  );
 }
 
 /** Names the workloads that still have a dead key, after an update has given their account a new one. */

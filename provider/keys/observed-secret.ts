@@ -7,6 +7,7 @@ import { listUsersOfSecrets, readUnlessForbidden, usageOfKey, type UsedSecret } 
 import { isUnchecked, type Unknown } from "./lineage";
 import { contentOf, readSecret, type LiveSecret } from "./live-secret";
 import { mayHold, outdatedKeyOf, periodOfKey, type OutdatedKey } from "./periods";
+import { isLeftOver } from "./revoked-keys";
 import { isRunning, type SecretUser } from "./secret-users";
 import { secretsOf, type Situation } from "./situation";
 import type { WaitingKey } from "./waiting-key";
@@ -36,9 +37,9 @@ export async function observeSecret(
   const read = await readKeyIn(ctx, account, secret).catch(unknown);
   if (isUnchecked(read)) return { content: read, holders: read };
   const { client, content, live } = read;
-  const situations = account.waitingKeys.map((key) =>
-    withSecretNotes(situationOf(account, key, secret), live),
-  );
+  const situations = account.waitingKeys
+    .filter((key) => !isLeftOver(live, key))
+    .map((key) => withSecretNotes(situationOf(account, key, secret), live));
   const outgoing = [...account.secrets, ...situations.flatMap(secretsOf)];
   const withLive = async (one: UsedSecret) =>
     one.role === "outgoing" ? { ...one, live: await readUnlessForbidden(client, one.secret) } : one;

@@ -1,6 +1,6 @@
 /*
- * Waits until the workloads that `restartWorkloads` has restarted are available again. The write that changes a Secret's
- * data also marks the Secret with two annotations, which stay until that wait has succeeded. If the update fails or is
+ * Waits until the workloads that an update has restarted are available again. The write that changes a Secret's
+ * data also marks the Secret with annotations, which stay until that wait has succeeded. If the update fails or is
  * killed, a later call or run finds the mark and continues the restart (DATA-016).
  */
 import { setTimeout as pause } from "node:timers/promises";
@@ -9,18 +9,27 @@ import type { KubernetesClient } from "../kubernetes/client";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../kubernetes/object";
 import { replicasOf, rollingKinds } from "../kubernetes/workloads";
-import type { AccessRecord, WorkloadSecret } from "../run/access-records";
+import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError, withCode } from "../util/errors";
-import { restartOldPods, workloadName, type SecretChange, type SecretReference } from "./restart";
+import {
+  isRestartedFor,
+  restartOldPods,
+  warnOfBlocked,
+  workloadName,
+  type SecretChange,
+  type SecretReference,
+} from "./restart";
 import { isRunning, type SecretUser } from "./secret-users";
-import { limitsOf, waitVariable } from "./situation";
+import { limitsOf, restartModeOf, waitVariable, type RestartScope } from "./situation";
 import type { RotationSchedule } from "./waiting-key";
 
 /** Marks a Secret whose workloads have yet to restart. Its value is the time of the write that changed the data. */
 const pendingAnnotation = "pulumi-cosi/restart-pending";
 /** The replicas that each workload had available before that write, such as `Deployment/web=2,StatefulSet/db=3`. */
 const availableAnnotation = "pulumi-cosi/available-before";
+/** Present if the restart must leave out the workloads that it would interrupt. */
+const cautionAnnotation = "pulumi-cosi/restart-without-downtime";
 
 const pollMs = 1000;
 /** An operator may revert our restart. So every restart is watched for at least this long, and repeated if necessary. */
@@ -31,7 +40,8 @@ export interface PendingRestart extends SecretChange {
   readonly availableBefore: ReadonlyMap<string, number>;
 }
 
-type RestartTiming = Pick<SecretChange, "precedesWorkloads">;
+/** For a restart whose cause is unknown. */
+const cautiousScope: RestartScope = { avoidsDowntime: true, includesKeyless: false };
 
 export interface RestartWait {
   readonly rotation: RotationSchedule | undefined;
@@ -45,6 +55,7 @@ export interface RestartWait {
 export function restartMark(
   found: KubernetesObject | undefined,
   users: readonly SecretUser[],
+  { avoidsDowntime }: Pick<RestartScope, "avoidsDowntime">,
 ): Record<string, string> {
   const counts = availableBefore(found);
   for (const { workload } of users) {
@@ -56,7 +67,12 @@ export function restartMark(
   return {
     [pendingAnnotation]: new Date().toISOString(),
     [availableAnnotation]: [...counts].map((entry) => entry.join("=")).join(","),
+    ...(avoidsDowntime && { [cautionAnnotation]: "true" }),
   };
+}
+
+export function isAvoidingDowntime({ metadata }: KubernetesObject): boolean {
+  return metadata.annotations?.[cautionAnnotation] !== undefined;
 }
 
 export function isMarked({ metadata }: KubernetesObject): boolean {
@@ -66,7 +82,7 @@ export function isMarked({ metadata }: KubernetesObject): boolean {
 export async function removeMark(client: KubernetesClient, secret: SecretReference): Promise<void> {
   // A patch that only removes fields does not advance the time in `managedFields`. That matters, because the time tells
   // the Pods with the old data from those with the new data.
-  const annotations = { [pendingAnnotation]: null, [availableAnnotation]: null };
+  const annotations = { [pendingAnnotation]: null, [availableAnnotation]: null, [cautionAnnotation]: null };
   await client.patch(secretKind, secret, { metadata: { annotations } });
 }
 
@@ -78,7 +94,7 @@ function availableBefore(secret: KubernetesObject | undefined): Map<string, numb
 export async function readPendingRestart(
   client: KubernetesClient,
   secret: SecretReference,
-  { precedesWorkloads }: RestartTiming,
+  options: Pick<SecretChange, "precedesWorkloads" | "byDefault">,
 ): Promise<PendingRestart | undefined> {
   const live = await client.getWithWriteTime(secretKind, secret, "data");
   if (live === undefined || !isMarked(live.object)) return undefined;
@@ -89,39 +105,63 @@ export async function readPendingRestart(
     secret,
     requestedAt,
     writtenAt,
-    precedesWorkloads,
+    ...options,
     availableBefore: availableBefore(live.object),
   };
 }
 
-/** The pending restart of the Secret that the program declares for an access. */
+/**
+ * The pending restart of the Secret that the program declares for an access.
+ *
+ * @param scope Applies if `restartWorkloads` is unset.
+ */
 export async function pendingRestartOf(
   ctx: RunContext,
-  secret: WorkloadSecret | undefined,
-  timing: RestartTiming,
+  { secret, component }: AccessRecord,
+  { precedesWorkloads, scope }: { precedesWorkloads: boolean; scope: RestartScope },
 ): Promise<PendingRestart | undefined> {
-  if (secret?.restartWorkloads !== true) return undefined;
-  return readPendingRestart(await ctx.clusters.connect(secret.kubernetes ?? {}), secret, timing);
+  const mode = restartModeOf(secret);
+  if (secret === undefined || mode === "never") return undefined;
+  const byDefault = mode === "byDefault" ? { ...scope, component } : undefined;
+  const client = await ctx.clusters.connect(secret.kubernetes ?? {});
+  return readPendingRestart(client, secret, { precedesWorkloads, byDefault });
 }
 
 /**
- * Runs the delete of an access's state entry, and then completes the restart of its workloads. Pulumi deletes a replaced
+ * Completes the restart of an access's workloads, at the end of the delete of its old state entry. Pulumi deletes a replaced
  * entry only after it has written all Secrets and updated all workloads. So a workload restarts once for all its Secrets,
  * and the wait cannot hold back an update of the workload that would fix it.
  */
-export async function completingRestart(
+export async function completeRestart(
   ctx: RunContext,
   record: AccessRecord,
-  remove: () => Promise<void>,
+  {
+    name,
+    scope = cautiousScope,
+    startedAt,
+  }: { name: string; scope: RestartScope | undefined; startedAt: number },
 ): Promise<void> {
-  const startedAt = Date.now();
-  ctx.restarts.deleted.add(record);
-  await remove();
   const { current, secret } = record;
-  const restart = current && (await pendingRestartOf(ctx, secret, { precedesWorkloads: false }));
-  if (restart === undefined) return;
-  await awaitRestart(ctx, restart, { rotation: current?.rotation, startedAt });
-  await removeMark(restart.client, restart.secret);
+  if (current === undefined || secret === undefined) return;
+  const { oldKeys } = ctx.accesses;
+  try {
+    const restart = await pendingRestartOf(ctx, record, { precedesWorkloads: false, scope });
+    if (restart === undefined) return;
+    const wait = { rotation: current.rotation, startedAt };
+    if (restart.byDefault === undefined) await awaitRestart(ctx, restart, wait);
+    else {
+      const subjects = await watchRestart(ctx, restart, wait);
+      if (subjects.length > 0) oldKeys.failures.push({ code: "WorkloadUnavailable", subjects });
+      // Another old entry of the access can have another cause, for which more workloads restart.
+      oldKeys.finishDelete(record, name);
+      if (oldKeys.remaining(record).length > 0) return;
+    }
+    await removeMark(restart.client, restart.secret);
+  } catch (error) {
+    if (restartModeOf(secret) === "always" || !(error instanceof CosiError)) throw error;
+    const text = `Could not check that its workloads have restarted with the new key. ${error.detail}`;
+    ctx.log.warn("Secret", pathOf(secret), withCode("RestartUnchecked", text));
+  }
 }
 
 /**
@@ -135,6 +175,21 @@ export async function awaitRestart(
   restart: PendingRestart,
   wait?: RestartWait,
 ): Promise<void> {
+  const workloads = (await watchRestart(ctx, restart, wait)).join(", ");
+  if (workloads === "") return;
+  throw new RejectedError(
+    "WorkloadUnavailable",
+    `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}. ` +
+      `Fix the workload, then run \`pulumi up\` again. If its rollout is only slow, ` +
+      `raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
+  );
+}
+
+/**
+ * @returns The workloads that are not available at the time limit. If the program has not asked for the restart, a workload
+ * whose old Pods are still running only gets a warning, like one that cannot be restarted.
+ */
+async function watchRestart(ctx: RunContext, restart: PendingRestart, wait?: RestartWait): Promise<string[]> {
   const start = Date.now();
   const mayWait = (elapsed: number) =>
     wait !== undefined && limitsOf(wait.rotation, elapsed, process.env[waitVariable]).mayWait;
@@ -142,27 +197,28 @@ export async function awaitRestart(
   for (let isFirst = true; ; isFirst = false) {
     if (!isFirst) await pause(pollMs);
     const hasTime = mayWait(Date.now() - (wait?.startedAt ?? start));
-    let unavailable: string[];
+    let unavailable: Unavailable[];
     try {
       const { moving, restartedAt } = await restartOldPods(ctx, restart);
-      unavailable = mayWait(0) ? await unavailableWorkloads(restart, moving) : [];
-      if (unavailable.length === 0 && Date.now() >= restartedAt + operatorDelayMs) return;
+      unavailable = mayWait(0) ? await unavailableWorkloads(ctx, restart, moving) : [];
+      if (unavailable.length === 0 && Date.now() >= restartedAt + operatorDelayMs) return [];
     } catch (error) {
       if (!(hasTime && isOutage(error))) throw error;
       progress.report(Date.now() - start, `Waiting for the API server (${wholeSeconds(Date.now() - start)})`);
       continue;
     }
     if (unavailable.length === 0) continue;
-    const workloads = unavailable.join(", ");
     if (!hasTime) {
-      throw new RejectedError(
-        "WorkloadUnavailable",
-        `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}. ` +
-          `Fix the workload, then run \`pulumi up\` again. If its rollout is only slow, ` +
-          `raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
+      const stuck = unavailable.filter(({ hasOldPods }) => hasOldPods && restart.byDefault !== undefined);
+      warnOfBlocked(
+        ctx,
+        restart.secret,
+        stuck.map(({ name }) => `${name} (its rollout has not finished)`),
       );
+      return unavailable.filter((one) => !stuck.includes(one)).map(withReplicas);
     }
     const elapsed = Date.now() - start;
+    const workloads = unavailable.map(withReplicas).join(", ");
     progress.report(elapsed, `${workloads}: waiting for the restarted Pods (${wholeSeconds(elapsed)})`);
   }
 }
@@ -184,16 +240,34 @@ export function isOutage(error: unknown): error is CosiError {
   return error instanceof CosiError && error.errorCode === "KubernetesUnavailable";
 }
 
+interface Unavailable {
+  readonly name: string;
+  /** Such as `0/2`. */
+  readonly replicas: string;
+  readonly hasOldPods: boolean;
+}
+
+function withReplicas({ name, replicas }: Unavailable): string {
+  return `${name} (${replicas})`;
+}
+
 async function unavailableWorkloads(
-  { client, secret: { namespace }, availableBefore: counts }: PendingRestart,
+  ctx: RunContext,
+  restart: PendingRestart,
   moving: readonly SecretUser[],
-): Promise<string[]> {
+): Promise<Unavailable[]> {
+  const {
+    client,
+    secret: { namespace },
+    availableBefore: counts,
+    byDefault,
+  } = restart;
   // Just after an operator has reverted a restart, the workload's status looks complete. So a workload also counts as
   // unfinished while one of its old Pods is running.
   const unfinished = moving
     .filter((pod) => isRunning(pod) && pod.terminatesAt === undefined)
     .map(workloadName);
-  const unavailable: string[] = [];
+  const unavailable: Unavailable[] = [];
   for (const [key, before] of counts) {
     const [kindName, name = ""] = key.split("/");
     const kind = rollingKinds.find((known) => known.kind === kindName);
@@ -203,8 +277,10 @@ async function unavailableWorkloads(
     const { wanted, rolledOut } = replicasOf(kind, object);
     const expected = Math.min(before, wanted);
     const workload = describe(kind, object.metadata);
-    if (expected > 0 && (rolledOut < expected || unfinished.includes(workload)))
-      unavailable.push(`${workload} (${rolledOut}/${expected})`);
+    if (byDefault !== undefined && !isRestartedFor(ctx, restart, workload, object)) continue;
+    const hasOldPods = unfinished.includes(workload);
+    if (expected > 0 && (rolledOut < expected || hasOldPods))
+      unavailable.push({ name: workload, replicas: `${rolledOut}/${expected}`, hasOldPods });
   }
   return unavailable;
 }

@@ -24,11 +24,10 @@ import { isRunning, type SecretUser } from "./secret-users";
 import type { Entry, Situation } from "./situation";
 import type { WaitingKey } from "./waiting-key";
 
-/**
- * The time of a grant comes from the machine that ran Pulumi, and the start of a Pod from its node. S3 rejects requests
- * whose clock is off by more than 15 minutes, so working clocks differ by no more than that.
- */
+/** A grant is dated by the API server's clock, and the start of a container by its node's, which may be behind. */
 const clockSkewMs = 900_000;
+/** The API server's time is read in whole seconds, and arrives with a delay. */
+const clockPrecisionMs = 2000;
 
 export type Bound = number | "unknown";
 
@@ -156,7 +155,7 @@ export function expectedOverwriteTime(
 ): number | undefined {
   const isOwnKey = key === account.credentials?.key;
   const next = successor?.credentials?.key;
-  const replacedAt = parseTime(isOwnKey ? (next?.grantedAt ?? next?.adoptedAt) : key.since);
+  const replacedAt = isOwnKey ? (grantTime(next) ?? parseTime(next?.adoptedAt)) : parseTime(key.since);
   const dataChangedAt = parseTime(annotationOf(current, writtenAtAnnotation));
   return replacedAt === undefined ? undefined : Math.max(replacedAt, dataChangedAt ?? 0);
 }
@@ -201,7 +200,7 @@ export function periodOfLaterKey(
   const issued = annotationOf(live, issuedAnnotation);
   if (name !== previous.name && issued === (previous.times?.issuedAt ?? null)) return undefined;
 
-  const grantedAt = parseTime(credentials.key.grantedAt);
+  const grantedAt = grantTime(credentials.key);
   if (live.writtenAt === undefined) return { secret, from: grantedAt ?? "unknown", until: "open" };
   if (grantedAt === undefined || live.writtenAt <= grantedAt) return undefined;
   // The last write may have changed only a label, so the later key can have arrived as early as it was issued.
@@ -285,9 +284,18 @@ function lastDataChange(live: LiveSecret | undefined): number | undefined {
   return parseTime(annotationOf(live, writtenAtAnnotation)) ?? (isDated ? creationTime(live) : undefined);
 }
 
+/** `grantedAt` is no bound, because the clock of the machine that ran Pulumi may be ahead by any amount. */
 function earliestRead(key: WaitingKey | undefined): Bound {
-  const grantedAt = parseTime(key?.grantedAt);
-  return grantedAt === undefined ? (parseTime(key?.adoptedAt) ?? "unknown") : grantedAt - clockSkewMs;
+  const datedAt = parseTime(key?.adoptedAt);
+  if (datedAt === undefined) return "unknown";
+  return parseTime(key?.grantedAt) === undefined ? datedAt : datedAt - clockSkewMs;
+}
+
+/** The time of a grant. If the machine that ran Pulumi disagrees with the API server, the API server is right. */
+function grantTime(key: WaitingKey | undefined): number | undefined {
+  const [local, server] = [parseTime(key?.grantedAt), parseTime(key?.adoptedAt)];
+  if (local === undefined || server === undefined) return local;
+  return Math.min(Math.max(local, server), server + clockPrecisionMs);
 }
 
 function creationTime(live: LiveSecret | undefined): number | undefined {

@@ -6,11 +6,10 @@
  */
 import type * as pulumi from "@pulumi/pulumi";
 import { leftBehindAnnotation } from "../kubernetes/names";
-import { secretKind } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
 import { isNew, type History } from "../run/steps";
-import { CosiError } from "../util/errors";
 import type { GatheredFacts, OldKey } from "./facts";
+import { annotateSecret } from "./revoked-keys";
 
 export interface ReplacingInputs {
   /**
@@ -42,16 +41,18 @@ async function replacedEntries(
   }
   const names = history.stored?.__replaces;
   if (names === undefined) return {};
+  record.expect({ followsReplacement: true });
   const state = await ctx.state.read();
   const pending = names.filter((name) => state?.awaitsDelete(name) ?? true);
   if (pending.length === 0) return {};
   record.expect({ earlierUpdate: state === undefined ? "unknown" : "unfinished" });
+  if (state !== undefined) for (const name of pending) ctx.accesses.oldKeys.expectDelete(record, name);
   return { __replaces: pending };
 }
 
 /**
- * Call when the delete of a replaced access finds Pods with the old key. If `podAnnotations` or `restartWorkloads` should
- * have restarted those Pods, this records on the Secret that they stayed. The retry and the next rotation then expect no
+ * Call when the delete of a replaced access finds Pods with the old key. If `podAnnotations` or a restart should
+ * have replaced those Pods, this records on the Secret that they stayed. The retry and the next rotation then expect no
  * rollout, and list the old key as a waiting key instead of failing again.
  *
  * A failure to write the annotation is ignored: the retry then fails like this run, and tries the write again.
@@ -61,15 +62,6 @@ export async function markLeftBehind(ctx: RunContext, old: OldKey, facts: Gather
   const { secret, holders, expectedToMove = [] } = facts;
   const staying = method === "delete" && typeof holders === "object" ? holders.staying : [];
   if (!staying.some((pod) => expectedToMove.includes(pod))) return;
-  const isControllersSecret = (account.driver ?? account.record.secret ?? secret?.ownerUid) === undefined;
-  if (secret === undefined || successor === undefined || isControllersSecret) return;
-  const patch = { metadata: { annotations: { [leftBehindAnnotation]: successor.name } } };
-  try {
-    const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    // `managedFields` dates the last write of each field manager, and the date of the data tells the Pods with the old
-    // key from those with the new one. A separate manager keeps this write from advancing that date.
-    await client.patch(secretKind, secret, patch, { fieldManager: "pulumi-cosi-notes" });
-  } catch (error) {
-    if (!(error instanceof CosiError)) throw error;
-  }
+  if (secret !== undefined && successor !== undefined)
+    await annotateSecret(ctx, account, secret, () => ({ [leftBehindAnnotation]: successor.name }));
 }

@@ -11,11 +11,12 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../kubernetes/object";
-import { replicaSetKind, rollingKinds } from "../kubernetes/workloads";
+import { replicaSetKind, rollingKinds, stopsForRestart } from "../kubernetes/workloads";
 import type { RunContext } from "../run/context";
 import type { RestartAttempts } from "../run/restarts";
 import { CosiError, withCode } from "../util/errors";
-import { listSecretUsers, type SecretUser } from "./secret-users";
+import { isRunning, listSecretUsers, type SecretUser } from "./secret-users";
+import type { RestartScope } from "./situation";
 
 export interface SecretReference {
   readonly namespace: string;
@@ -32,6 +33,8 @@ export interface SecretChange {
   readonly writtenAt: number;
   /** Pulumi has yet to update the workloads, so those with `podAnnotations` need no restart. */
   readonly precedesWorkloads: boolean;
+  /** Present if the program has not asked for the restart. It then covers only old keys, and a denial is no error. */
+  readonly byDefault?: (RestartScope & { readonly component: string | undefined }) | undefined;
 }
 
 /**
@@ -50,7 +53,7 @@ export async function requireRestartRights(client: KubernetesClient, secret: Sec
   throw new RejectedError(
     "RestartFailed",
     `restartWorkloads of ${describe(secretKind, secret)} needs rights that you lack in the namespace: ` +
-      `${missing.join(", ")}. Grant them, or remove restartWorkloads.`,
+      `${missing.join(", ")}. Grant them, or remove restartWorkloads, so that only a new key restarts the workloads that you may patch.`,
   );
 }
 
@@ -83,38 +86,48 @@ async function missingRights(client: KubernetesClient, namespace: string): Promi
  * caller polls this function: it leaves a running rollout alone, whoever started it, and repeats a restart that was reverted.
  *
  * @returns The old Pods that a rollout is replacing, and the time of the latest restart of their workloads.
- * @throws CosiError `RestartFailed` if the API server did not accept a restart. The other workloads are restarted first.
+ * @throws CosiError `RestartFailed` if the API server did not accept a restart that the program has asked for. The other
+ * workloads are restarted first.
  */
 export async function restartOldPods(
   ctx: RunContext,
   change: SecretChange,
 ): Promise<{ moving: SecretUser[]; restartedAt: number }> {
-  const { client, secret } = change;
-  const { attempts } = ctx.restarts;
+  const { client, secret, byDefault } = change;
+  const { attempts, denials } = ctx.restarts;
   const moving: SecretUser[] = [];
   const blocked: string[] = [];
   const failures = new Map<string, KubernetesError>();
   let restartedAt = 0;
-  for (const pod of await listSecretUsers(client, secret)) {
-    if (!predates(pod, change) || failures.has(workloadName(pod))) continue;
+  for (const pod of await listSecretUsers(client, secret, byDefault?.component)) {
+    if (!needsRestart(pod, change) || failures.has(workloadName(pod))) continue;
     const id = `${client.server} ${workloadName(pod)}`;
     try {
       const obstacle = pod.terminatesAt === undefined ? await restartFor(ctx, change, pod, id) : undefined;
       if (obstacle === undefined) moving.push(pod);
-      else blocked.push(obstacle === "Job" ? workloadName(pod) : `${workloadName(pod)} (${obstacle})`);
+      // Without the option, nobody expects a Job to restart, and the warning about its key names it.
+      else if (byDefault === undefined || pod.workload.obstacle === undefined)
+        blocked.push(obstacle === "Job" ? workloadName(pod) : `${workloadName(pod)} (${obstacle})`);
     } catch (error) {
       if (!(error instanceof KubernetesError)) throw error;
       failures.set(workloadName(pod), error);
+      if (byDefault === undefined) continue;
+      // The server may recover, so such a restart counts as unfinished, and the next poll repeats it.
+      if (!error.rejected) moving.push(pod);
+      else {
+        denials.set(id, `denied: ${error.failure.detail.replace(/\.+$/, "")}`);
+        blocked.push(`${workloadName(pod)} (${denials.get(id) ?? ""})`);
+      }
     }
     restartedAt = Math.max(restartedAt, attempts.get(id)?.at ?? 0);
   }
   warnOfBlocked(ctx, secret, blocked);
-  if (failures.size === 0) return { moving, restartedAt };
+  if (failures.size === 0 || byDefault !== undefined) return { moving, restartedAt };
   const reasons = [...failures].map(([workload, { detail }]) => `${workload} was not restarted. ${detail}`);
   throw new CosiError(
     "RestartFailed",
     `${describe(secretKind, secret)} is updated, but ${reasons.join(" ")} To restart the workloads yourself, ` +
-      "remove restartWorkloads.",
+      "set restartWorkloads to false.",
     { cause: [...failures.values()][0] },
   );
 }
@@ -125,6 +138,14 @@ export function isFailedRestart(error: unknown): error is CosiError {
 
 export function workloadName({ namespace, workload }: SecretUser): string {
   return `${workload.kind} ${namespace}/${workload.name}`;
+}
+
+function needsRestart(pod: SecretUser, change: SecretChange): boolean {
+  const { byDefault, writtenAt } = change;
+  if (byDefault === undefined) return predates(pod, change);
+  // A Pod that has started since the write, or has yet to start, has the new key however old it is.
+  const hasOldData = isRunning(pod) && pod.readAt <= writtenAt && predates(pod, change);
+  return hasOldData && (!pod.isKeyless || byDefault.includesKeyless);
 }
 
 function predates(pod: SecretUser, { secret, requestedAt, writtenAt }: SecretChange): boolean {
@@ -147,7 +168,7 @@ async function restartFor(
   if (obstacle !== undefined || isReplacingPod) return obstacle;
   if (change.precedesWorkloads && checksumAnnotation(change.secret.name) in pod.annotations) return undefined;
   const kind = rollingKinds.find((known) => known.kind === pod.workload.kind);
-  if (kind === undefined || object === undefined) return "unsupported kind";
+  if (kind === undefined || object === undefined) return whyUnread(pod);
 
   const earlier = ctx.restarts.attempts.get(id);
   // This copy of the workload was read before our last restart reached it.
@@ -163,6 +184,9 @@ async function restartFor(
     return undefined;
   if (earlier?.label !== undefined && earlier.label !== label) return "the restart was reverted";
 
+  const reason = whyLeftOut(ctx, change, pod, id);
+  if (reason !== undefined) return reason;
+
   const isReverted = earlier !== undefined && earlier.annotation !== annotation;
   await restartWorkload(ctx, change, { kind, object, id }, { isReverted });
   ctx.log.info(
@@ -171,6 +195,23 @@ async function restartFor(
       : `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`,
   );
   return undefined;
+}
+
+function whyUnread({ workload }: SecretUser): string {
+  const isKnownKind = [replicaSetKind, ...rollingKinds].some(({ kind }) => kind === workload.kind);
+  return isKnownKind ? "you may not get it" : "unsupported kind";
+}
+
+/** Why a restart that the program has not asked for is not attempted, if so. */
+function whyLeftOut(
+  ctx: RunContext,
+  { byDefault }: SecretChange,
+  pod: SecretUser,
+  id: string,
+): string | undefined {
+  if (byDefault === undefined) return undefined;
+  if (byDefault.avoidsDowntime && stopsForRestart(pod.workload)) return "it would have no Pod meanwhile";
+  return ctx.restarts.denials.get(id);
 }
 
 /** Patches the workload's Pod template, and records the attempt for the rest of the run. */
@@ -215,15 +256,29 @@ async function patchTemplate(
   }
 }
 
+/** True if this run, or a failed one before it, has restarted the workload for the change. */
+export function isRestartedFor(
+  ctx: RunContext,
+  change: SecretChange,
+  name: string,
+  workload: KubernetesObject,
+): boolean {
+  const annotation = stringAt(workload, "spec", "template", "metadata", "annotations", restartAnnotation);
+  return (
+    ctx.restarts.attempts.has(`${change.client.server} ${name}`) ||
+    Date.parse(annotation ?? "") >= change.requestedAt
+  );
+}
+
 function generationOf({ metadata }: KubernetesObject): number {
   return Number(fieldAt(metadata, "generation"));
 }
 
-function warnOfBlocked(ctx: RunContext, secret: SecretReference, workloads: readonly string[]): void {
+export function warnOfBlocked(ctx: RunContext, secret: SecretReference, workloads: readonly string[]): void {
   const { reported } = ctx.restarts;
   const unreported = [...new Set(workloads)].filter((name) => !reported.has(`${name} ${secret.name}`));
   if (unreported.length === 0) return;
   for (const name of unreported) reported.add(`${name} ${secret.name}`);
-  const text = `restartWorkloads cannot restart ${unreported.join(", ")}. Replace their Pods to give them the new data.`;
+  const text = `The update cannot restart ${unreported.join(", ")}. Replace their Pods to give them the new data.`;
   ctx.log.warn("Secret", pathOf(secret), withCode("NotRestarted", text));
 }

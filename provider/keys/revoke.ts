@@ -5,12 +5,13 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { CosiError } from "../util/errors";
-import { decideByEvidence, decideRevoke, type KeyEvidence, type RevokeDecision } from "./decision";
+import { CosiError, withCode } from "../util/errors";
+import { decideByEvidence, decideRevoke, isUrgent, type KeyEvidence, type RevokeDecision } from "./decision";
 import {
   gatherReissueFacts,
   gatherRevertFacts,
   gatherRevokeFacts,
+  situationOf,
   type FindPeriod,
   type GatheredFacts,
   type Observations,
@@ -30,9 +31,10 @@ import {
 import { periodOfHiddenKey } from "./periods";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
 import { markLeftBehind } from "./replaced-entries";
-import { isFailedRestart, restartOldPods } from "./restart";
+import { isFailedRestart, restartOldPods, workloadName } from "./restart";
+import { recordRevokedKeys } from "./revoked-keys";
 import type { SecretUser } from "./secret-users";
-import { listingOf, waitVariable } from "./situation";
+import { failsForHolders, listingOf, restartScopeOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
 const pollMs = 1000;
@@ -50,6 +52,8 @@ export interface KeyAccess {
   readonly send: Send;
   /** Whether the key's own store no longer has the key. A failed request gives `undefined`. */
   readonly isGone?: () => Promise<boolean | undefined>;
+  /** Tries the revoked key at its store. True only if the store keeps accepting it. */
+  readonly stillWorks?: (() => Promise<boolean>) | undefined;
 }
 
 /**
@@ -73,18 +77,62 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
   }
   if (decision.action === "keep") reportKeptKey(ctx, old, decision.reason, facts);
   if (isAdopted) warnOfHolders(ctx, account.label, facts);
-  if (decision.action !== "revoke") return decision;
-  if (!mayHaveLeaked(old, facts) && facts.forced !== true && facts.isGone !== true)
-    await requireAvailable(ctx, old);
+  if (decision.action === "revoke") await sendPermitted(ctx, old, facts, access);
+  return decision;
+}
+
+/** Revokes a key that the decision has let go, and notes what the rest of the run has to know about it. */
+async function sendPermitted(
+  ctx: RunContext,
+  old: OldKey,
+  facts: GatheredFacts & { readonly hasWaited: boolean },
+  access: KeyAccess,
+): Promise<void> {
+  const { account, key, successor } = old;
+  // A restored store can have the account again.
+  if (facts.wasRevoked === true && (await isGone(old, access)) !== false) {
+    account.record.recordKey(key.name, { validity: "revoked" });
+    return;
+  }
+  const mayGoBack = facts.restartMode === "always" && !mayHaveLeaked(old, facts);
+  if (mayGoBack && facts.forced !== true && facts.isGone !== true) await requireAvailable(ctx, old);
   warnOfHolders(ctx, account.label, facts);
   account.record.recordKey(key.name, { validity: "revokeStarted" });
   await access.send(permit);
   account.record.recordKey(key.name, { validity: "revoked" });
-  const wasWaiting = facts.listed === true || account.waitingKeys.includes(key);
+  noteCutOff(ctx, old, facts);
+  if (successor !== undefined && mayHaveLeaked(old, facts)) await tryRevokedKey(ctx, old, facts, access);
+  const isProvisional = listingOf(old)?.isProvisional === true;
+  if (isProvisional && old.method === "delete") await recordRevokedKeys(ctx, account, [key]);
+  const wasWaiting = (facts.listed === true && !isProvisional) || account.waitingKeys.includes(key);
   // If the call has waited for Pods, `settle` has already reported the revoke.
   if (wasWaiting && !facts.hasWaited)
     ctx.log.info(`The old account ${key.accountId} of access ${account.label} is revoked.`);
-  return decision;
+}
+
+/** Notes the workloads that have just lost their key, for which the update fails at its end (see last-delete.ts). */
+function noteCutOff(ctx: RunContext, old: OldKey, facts: GatheredFacts): void {
+  const { holders, forced, overlap } = facts;
+  // These settings ask for a revoke under running Pods.
+  if (forced === true || overlap === "cancelled" || facts.isGone === true || typeof holders !== "object")
+    return;
+  if (holders.staying.length > 0 && failsForHolders(situationOf(ctx, old)))
+    ctx.accesses.oldKeys.failures.push({ code: "OldKeyInUse", subjects: holders.staying.map(workloadName) });
+}
+
+/** Some drivers report a revoke and do none. Repeating it would not help, so the update fails once, at its end. */
+async function tryRevokedKey(
+  ctx: RunContext,
+  { account, key }: OldKey,
+  { secret }: GatheredFacts,
+  { stillWorks }: KeyAccess,
+): Promise<void> {
+  if ((await stillWorks?.()) !== true) return;
+  const text = `The old key of account ${key.accountId} still works after its revoke. Delete the account in the store.`;
+  ctx.log.warn("access", account.label, withCode("KeyStillValid", text));
+  // Without a Secret, nothing records that an update has failed for this key. So only the update that replaced it fails.
+  if (secret !== undefined || account.record.replaced?.name === key.name)
+    ctx.accesses.oldKeys.failures.push({ code: "KeyStillValid", subjects: [key.accountId] });
 }
 
 /**
@@ -149,31 +197,35 @@ function mayHaveLeaked({ account, successor }: OldKey, { cause }: GatheredFacts)
   return cause === "trigger" || isTriggered(account.rotation, successor?.rotation);
 }
 
-/** Starts or repeats the restarts of `restartWorkloads`. The Pods that a restart replaces then count as leaving. */
+/** Starts or repeats the restarts of the workloads. The Pods that a restart replaces then count as leaving. */
 async function withRestarts(ctx: RunContext, old: OldKey, facts: GatheredFacts): Promise<GatheredFacts> {
   const { method, account, successor } = old;
   const { holders } = facts;
   // An `update` of the access runs before Pulumi updates the workloads, and their update may bring a fix. So it restarts
-  // them only after a `trigger`, where it would otherwise revoke the key under their Pods.
+  // them only for a leaked or wider key, where it would otherwise revoke the key under their Pods.
   if (
     typeof holders !== "object" ||
     successor === undefined ||
-    (method !== "delete" && facts.cause !== "trigger")
+    (method !== "delete" && !isUrgent(facts.cause))
   )
     return facts;
   try {
-    const restart = await pendingRestartOf(ctx, account.record.secret, {
+    const restart = await pendingRestartOf(ctx, account.record, {
       precedesWorkloads: method !== "delete",
+      scope: restartScopeOf(situationOf(ctx, old, facts)),
     });
     if (restart === undefined) return facts;
     const { moving } = await restartOldPods(ctx, restart);
+    // At the time limit, a restart that the program has not asked for counts as impossible.
+    if (restart.byDefault !== undefined && facts.mayWait !== true) return facts;
     const isMoving = ({ name, terminatesAt }: SecretUser) =>
       terminatesAt === undefined && moving.some((pod) => pod.name === name);
     const leaving = [...holders.leaving, ...holders.staying.filter(isMoving)];
-    return {
-      ...facts,
-      holders: { ...holders, leaving, staying: holders.staying.filter((pod) => !isMoving(pod)) },
-    };
+    const staying = holders.staying.filter((pod) => !isMoving(pod));
+    // An adopted key is released at once, but its provider cannot delete it before this delete has waited for the restart.
+    const isAwaitedLater = facts.adopted === true && facts.waitsForPods !== true;
+    const awaited = isAwaitedLater ? leaving.filter((pod) => !isMoving(pod)) : leaving;
+    return { ...facts, holders: { ...holders, leaving: awaited, staying } };
   } catch (error) {
     if (!isOutage(error)) throw error;
     return { ...facts, holders: "unknown", error };
@@ -184,9 +236,11 @@ async function withRestarts(ctx: RunContext, old: OldKey, facts: GatheredFacts):
  * Waits until the restarted workloads are available. If they fail with the new key, the user has to be able to go back,
  * so the old key is revoked only afterwards.
  */
-async function requireAvailable(ctx: RunContext, { method, account, successor, startedAt }: OldKey) {
+async function requireAvailable(ctx: RunContext, old: OldKey) {
+  const { method, account, successor, startedAt } = old;
   if (method !== "delete" || successor === undefined) return;
-  const restart = await pendingRestartOf(ctx, account.record.secret, { precedesWorkloads: false });
+  const scope = restartScopeOf(situationOf(ctx, old));
+  const restart = await pendingRestartOf(ctx, account.record, { precedesWorkloads: false, scope });
   if (restart) await awaitRestart(ctx, restart, { rotation: successor.rotation, startedAt });
 }
 
@@ -227,7 +281,14 @@ export async function reportReplacedKey(ctx: RunContext, account: Account): Prom
   const key = account.credentials?.key;
   if (key === undefined) return;
   // Like a `create`, this call precedes the write, so it needs that call's prediction of the holders.
-  const old = { method: "create", account, successor: account, key, startedAt: Date.now() } as const;
+  const old = {
+    method: "create",
+    account,
+    successor: account,
+    key,
+    hasEnded: true,
+    startedAt: Date.now(),
+  } as const;
   warnOfDeadKeyHolders(ctx, account.label, await gatherRevokeFacts(ctx, old));
 }
 

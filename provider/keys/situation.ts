@@ -2,7 +2,7 @@
 // functions are pure.
 import type { Account, WorkloadSecret } from "../run/access-records";
 import { CosiError } from "../util/errors";
-import type { RevokeCause, RevokeFacts } from "./decision";
+import { isUrgent, staysForPods, type RevokeCause, type RevokeFacts } from "./decision";
 import { isTriggered, overlapOf, type RotationSchedule, type WaitingKey } from "./waiting-key";
 
 export const waitVariable = "PULUMI_COSI_POD_WAIT_SECONDS";
@@ -23,6 +23,10 @@ export interface Situation {
   readonly isDeclared?: boolean;
   /** `--replace` deletes the access, and then grants the same account again. */
   readonly isForced?: boolean;
+  /** An update has given the account another key in place, so this one cannot stay valid. */
+  readonly hasEnded?: boolean;
+  /** The user has created the key. It is not revoked, but its own provider may delete it. */
+  readonly isAdopted?: boolean | undefined;
   /**
    * The state entry that this update replaces. `account` differs from it when Pulumi deletes an older entry, which an
    * earlier update replaced but failed to delete.
@@ -34,7 +38,7 @@ export interface Situation {
   readonly removedSecrets?: readonly WorkloadSecret[];
   /** The update that replaced the key failed before its last step, so a retry may still roll out the workloads. */
   readonly isUnfinished?: boolean;
-  /** An earlier update expected a rollout from `podAnnotations` or `restartWorkloads`, and the Pods stayed. */
+  /** An earlier update expected a rollout from `podAnnotations` or from a restart, and the Pods stayed. */
   readonly hasLeftPods?: boolean;
   /** See `expectedOverwriteTime` in periods.ts. */
   readonly expectedOverwriteAt?: number | undefined;
@@ -80,7 +84,67 @@ function causeOf(situation: Situation): RevokeCause {
   // to end every key from before that change.
   const earlier = [account, replaced?.account ?? account];
   const hasLeaked = earlier.some(({ rotation }) => isTriggered(rotation, successor.rotation));
-  return hasLeaked && key.isFromLaterState !== true ? "trigger" : (key.cause ?? "routine");
+  const stored = key.cause ?? "routine";
+  if (key.isFromLaterState === true) return stored;
+  if (hasLeaked) return "trigger";
+  return stored === "routine" && restartModeOf(situation.declaredSecret) !== "never" && losesRights(situation)
+    ? "narrowing"
+    : stored;
+}
+
+/**
+ * True if the key is known to have rights that its successor lacks. A waiting key keeps its cause unless this very
+ * replacement takes rights away.
+ */
+export function losesRights({ account, key, successor }: Situation): boolean {
+  const own = account.waitingKeys.includes(key) ? account.credentials?.key : key;
+  return [key, own].every((one) => {
+    const rights = one && account.rights?.of(one);
+    return rights !== undefined && successor?.rights?.lackSomeOf(rights) === true;
+  });
+}
+
+/**
+ * Which changes of a Secret restart its workloads. Only the Secret of an app component has `restartWorkloads`.
+ *
+ * - `always`: any change of the data. The program has asked for the restart, so the update fails without it.
+ * - `byDefault`: a new key. A restart that is denied or unfinished leaves its Pods as Pods that nothing restarts.
+ */
+export type RestartMode = "always" | "byDefault" | "never";
+
+export function restartModeOf(secret: Pick<WorkloadSecret, "restartWorkloads"> | undefined): RestartMode {
+  if (secret === undefined || secret.restartWorkloads === false) return "never";
+  return secret.restartWorkloads === true ? "always" : "byDefault";
+}
+
+/** Why the state entry is replaced. Its waiting keys can have other causes, from earlier updates. */
+function causeOfEntry(situation: Situation): RevokeCause {
+  const { account, key } = situation;
+  const own = account.waitingKeys.includes(key) ? account.credentials?.key : key;
+  return causeOf({ ...situation, key: own ?? key });
+}
+
+/** Which workloads an update restarts if `restartWorkloads` is unset. */
+export interface RestartScope {
+  /** Leaves a workload that would have no Pod during its restart. */
+  readonly avoidsDowntime: boolean;
+  /** Also restarts the workloads that read only the bucket's name or address. */
+  readonly includesKeyless: boolean;
+}
+
+/** A routine rotation causes no downtime, because the old key stays valid instead. Any other key ends, so a restart helps. */
+export function restartScopeOf(situation: Situation): RestartScope {
+  const { method, successor, hasEnded = false, isAdopted = false } = situation;
+  const cause = method === "update" ? causeOf(situation) : causeOfEntry(situation);
+  const waits = staysForPods({ cause, whenInUse: successor?.rotation?.whenInUse }) && !hasEnded && !isAdopted;
+  return { avoidsDowntime: waits && !isUrgent(cause), includesKeyless: cause === "move" };
+}
+
+/** True if the update has to fail once after it has revoked the key under running Pods. */
+export function failsForHolders(situation: Situation): boolean {
+  const { method, declaredSecret } = situation;
+  const causes = [causeOf(situation), causeOfEntry(situation)];
+  return method === "delete" && restartModeOf(declaredSecret) !== "never" && causes.every(isUrgent);
 }
 
 /**

@@ -29,11 +29,11 @@ export interface WaitingKey {
   /** The access's `checksum` output while this key was the current one. Pods may have it in an annotation. */
   readonly checksum: string | null;
   /** This and the following fields are absent in the state of release 0.4.0. */
-  readonly cause?: "routine" | "trigger";
+  readonly cause?: "routine" | "trigger" | "narrowing";
   /** The last value of `rotation.overlapHours`. It still applies to this key if the program removes the input. */
   readonly overlapHours?: number;
   readonly grantedAt?: string | null;
-  /** Only for an adopted key: a time before the Secret first had the key, by the API server's clock. */
+  /** A time before the Secret first had the key, by the API server's clock. Up to 0.11.0, only an adopted key has it. */
   readonly adoptedAt?: string;
   /** The account's record in the store. Present if a refresh found the account there and no state entry listed it. */
   readonly untracked?: { readonly bucketId: string; readonly lineage: string; readonly isNewer: boolean };
@@ -51,6 +51,11 @@ export interface WaitingKey {
    * update revoked the key, and could no longer change this list.
    */
   readonly mayBeRevoked?: boolean;
+  /**
+   * The update expected to restart the key's Pods and revoke it, and listed it only in case that restart failed. The Secret
+   * records whether it was revoked (see revoked-keys.ts).
+   */
+  readonly isProvisional?: boolean;
   /**
    * A failed update was going to revoke the key even while Pods used it, and the retry's program keeps the key instead.
    * So a Pod that still has the key does not prove that the key is valid.

@@ -3,14 +3,16 @@
 import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { fromUnlistedKey, notesOf, toUnlistedKey, withOverwrite, type ReplacedKey } from "./key-notes";
-import { gatherRevokeFacts, type OldKey } from "./facts";
+import { gatherRevokeFacts, situationOf, type GatheredFacts, type OldKey } from "./facts";
 import { decideRevoke, staysForPods } from "./decision";
 import { describeUntracked } from "./lineage";
+import { RejectedError } from "../kubernetes/kubernetes-error";
 import { withCode } from "../util/errors";
 import { pick } from "../util/select";
 import { overlapEnd, type WaitingKey } from "./waiting-key";
-import { maybeRevokedSuffix, warnOfValidKey, workloadsOf } from "./messages";
+import { cannotListPods, maybeRevokedSuffix, warnOfValidKey, workloadsOf } from "./messages";
 import { revokeKey, type KeyAccess } from "./revoke";
+import { losesRights } from "./situation";
 import type { DeleteStep } from "../run/steps";
 
 /** Says how to reach a waiting key. Direct mode calls the driver, and controller mode deletes a BucketAccess object. */
@@ -28,7 +30,9 @@ export interface KeyList<Key extends WaitingKey> {
  * @returns True if a key's overlap has ended or a key has to be listed, so that the access needs an update.
  */
 export async function announceWaitingKeys(ctx: RunContext, account: Account): Promise<boolean> {
-  const { label, rotation, credentials, waitingKeys } = account;
+  const { label, rotation, credentials } = account;
+  const waitingKeys: WaitingKey[] = [];
+  for (const key of account.waitingKeys) if (await needsUpdate(ctx, account, key)) waitingKeys.push(key);
   // After a failed grant there is no new key, and the Secret still has the waiting key. So even `overlapHours: 0` does not
   // revoke that key.
   const isCancelled = rotation?.overlapHours === 0 && credentials !== undefined;
@@ -39,6 +43,18 @@ export async function announceWaitingKeys(ctx: RunContext, account: Account): Pr
     ctx.log.info(`This update revokes the old account ${key.accountId} of access ${label}${condition}.`);
   }
   return (await findLateKeys(ctx, account)) || due.length > 0;
+}
+
+/**
+ * False for a provisional key that is revoked, so that the preview after a rotation is empty. Only the run that follows the
+ * rotation reads the Secret for that. If the key was still valid then, that run has updated the access, and with it the list.
+ */
+async function needsUpdate(ctx: RunContext, account: Account, key: WaitingKey): Promise<boolean> {
+  if (key.isProvisional !== true) return true;
+  const { followsReplacement, earlierUpdate } = account.record;
+  // In a retry, the delete of the key's own entry is still to come.
+  if (!followsReplacement || earlierUpdate === "unfinished") return false;
+  return (await observe(ctx, account, account, key)).wasRevoked !== true;
 }
 
 function conditionOf({ cause = "routine" }: WaitingKey, { rotation }: Account): string {
@@ -75,6 +91,7 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   const { replaced, earlierUpdate } = successor.record;
   // An access is either in direct mode or in controller mode, so the replaced account has the successor's type of key.
   const account = (replaced?.account ?? successor) as Account<Key>;
+  if (replaced !== undefined) ctx.accesses.oldKeys.expectDelete(successor.record, replaced.name);
   const own = replaced?.adopted === false ? account.credentials?.key : undefined;
   const undeleted = earlierUpdate === undefined ? [] : (account.notes?.unlisted ?? []);
   const holders = new Map<Key, string>();
@@ -86,6 +103,8 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
     ...keys.map((key) => ({ account, key })),
   ]) {
     const { listed, facts } = await predict(ctx, old, successor);
+    if (old.key === own) requireVisiblePods(ctx, { account, key: own }, successor, facts);
+    if (facts.wasRevoked === true) continue;
     if (facts.secret !== undefined) secrets.push(facts.secret);
     if (listed !== undefined) holders.set(listed, workloadsOf(facts));
     else if (facts.secret !== undefined) unlisted.push(toUnlistedKey(old, successor, facts));
@@ -97,6 +116,20 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
       for (const key of listed) announceOverlap(ctx, successor, key, holders.get(key));
     },
   };
+}
+
+/** Stops a routine rotation before its grant if the old key would be revoked under Pods that the user may not list. */
+function requireVisiblePods(
+  ctx: RunContext,
+  { account, key }: ReplacedKey<WaitingKey>,
+  successor: Account,
+  facts: GatheredFacts,
+): void {
+  const { holders, cause, forced, error } = facts;
+  if (holders !== "forbidden" || cause !== "routine" || forced === true || !staysForPods(facts)) return;
+  const situation = situationOf(ctx, { method: "create", account, successor, key, startedAt: Date.now() });
+  if (situation.declaredSecret?.restartWorkloads === false || losesRights(situation)) return;
+  throw new RejectedError("PodsUnchecked", cannotListPods(successor.label, facts), { cause: error });
 }
 
 /**
@@ -125,6 +158,7 @@ async function predict<Key extends WaitingKey>(
 ) {
   const facts = await observe(ctx, account, successor, key);
   const isInOverlap = facts.overlap === "running";
+  if (facts.wasRevoked === true) return { facts };
   // The error of another provider's resource, such as a denied Deployment, cannot say that a leaked key still works.
   if (facts.cause === "trigger" && !isInOverlap && !account.waitingKeys.includes(key)) {
     const suffix = maybeRevokedSuffix({ mayBeRevoked: isFromNotes });
@@ -133,14 +167,18 @@ async function predict<Key extends WaitingKey>(
     );
   }
   // The delete of an earlier run may have revoked a key in the notes, so list that key only if a Pod is seen to hold it.
-  if (isFromNotes && workloadsOf(facts, "staying") === "") return { facts };
+  const mayBeHeld = facts.dependsOnDefaultRestart === true && staysForPods(facts) && facts.forced !== true;
+  if (isFromNotes && workloadsOf(facts, "staying") === "" && !mayBeHeld) return { facts };
   // If the Pods cannot be listed now, the delete may still find some. That delete can revoke a listed key, but it cannot
   // keep an unlisted one, so assume that a Pod holds the key.
-  if (decideRevoke({ ...facts, assumeHeld: facts.holders === "unknown" }).action !== "keep") return { facts };
+  const isKept = decideRevoke({ ...facts, assumeHeld: facts.holders === "unknown" }).action === "keep";
+  // For the same reason, list a key whose Pods keep it if their restart is denied or does not finish.
+  if (!isKept && (!mayBeHeld || facts.overlap === "cancelled")) return { facts };
   const listed: Key = {
     secrets: (facts.secrets ?? []).map((secret) => pick(secret, ["namespace", "name"])),
-    ...withOverwrite(withOverlap(key, successor), facts),
-    cause: facts.cause === "trigger" ? "trigger" : "routine",
+    ...withOverwrite(withOverlap(confirmed(key), successor), facts),
+    cause: facts.cause === "trigger" || facts.cause === "narrowing" ? facts.cause : "routine",
+    ...(!isKept && { isProvisional: true }),
     ...((isFromNotes || !isInOverlap) && { mayBeRevoked: true }),
   };
   return { listed, facts };
@@ -173,7 +211,8 @@ export async function updateWaitingKeys<Key extends WaitingKey>(
     // can still give the key to new Pods.
     const isDated = key.overwrittenAt !== undefined || !isFinished;
     const dated = isDated ? key : withOverwrite(key, await observe(ctx, account, account, key));
-    waitingKeys.push(withOverlap(dated, account));
+    const isUndecided = record.earlierUpdate === "unfinished";
+    waitingKeys.push(withOverlap(isUndecided ? dated : confirmed(dated), account));
   }
   const unlisted = notes?.unlisted.filter(
     ({ key }) => !record.lateKeys.some(({ name }) => name === key.name),
@@ -221,6 +260,13 @@ export async function revokeWaitingKeys<Key extends WaitingKey>(
     if (action === "revoke") record.recordKey(key.name, { revokedAs: "waiting" });
   }
   return kept;
+}
+
+/** The key as an ordinary waiting key, for which every update checks the Pods. */
+export function confirmed<Key extends WaitingKey>(key: Key): Key {
+  const listed = { ...key };
+  Reflect.deleteProperty(listed, "isProvisional");
+  return listed;
 }
 
 /** Stores the program's current overlap with the key. The update has now seen the key, so later triggers apply to it. */

@@ -57,6 +57,26 @@ export function workloadReader(
     return result;
   };
 
+  /** A user may have rights for Deployments and none for ReplicaSets, which are named after their Deployment and revision. */
+  const deploymentByName = async (
+    pod: KubernetesObject,
+    replicaSet: string,
+  ): Promise<Workload | undefined> => {
+    const suffix = `-${pod.metadata.labels?.["pod-template-hash"] ?? "?"}`;
+    if (!replicaSet.endsWith(suffix)) return undefined;
+    const [{ kind }, name] = [deploymentKind, replicaSet.slice(0, -suffix.length)];
+    const object = await read({ ...deploymentKind, name });
+    if (typeof object !== "object") return undefined;
+    const obstacle = obstacleOf(object, pod);
+    return {
+      kind,
+      name,
+      object,
+      obstacle,
+      isReplacingPod: obstacle === undefined && hasNewerSibling(pod, pods),
+    };
+  };
+
   return async (pod) => {
     const owner = controllerOf(pod);
     if (owner === undefined)
@@ -68,7 +88,10 @@ export function workloadReader(
     const top = (replicaSet && controllerOf(replicaSet)) ?? owner;
     const { kind, name } = top;
     const object = await read(top);
-    if (object === "unreadable") return { kind, name, isReplacingPod: hasNewerSibling(pod, pods) };
+    if (object === "unreadable") {
+      const deployment = kind === replicaSetKind.kind ? await deploymentByName(pod, name) : undefined;
+      return deployment ?? { kind, name, isReplacingPod: hasNewerSibling(pod, pods) };
+    }
     if (object === undefined || object.metadata.deletionTimestamp !== undefined)
       return { kind, name, isReplacingPod: true };
     if (object === replicaSet) return { kind, name, obstacle: "no controller", isReplacingPod: false };
@@ -107,6 +130,28 @@ export function replicasOf({ kind }: KubernetesKind, { metadata, spec, status }:
       ? Math.max(0, available - (count(status, "replicas") - updated))
       : Math.min(available, updated + count(spec, "updateStrategy", "rollingUpdate", "partition"));
   return { wanted, available, rolledOut };
+}
+
+/** True if the update strategy of one of {@link rollingKinds} lets a restart stop all its Pods before a new one is ready. */
+export function stopsForRestart({ kind, object }: Pick<Workload, "kind" | "object">): boolean {
+  if (object === undefined) return false;
+  const strategy = fieldAt(object, "spec", kind === deploymentKind.kind ? "strategy" : "updateStrategy");
+  if (stringAt(strategy, "type") === "Recreate") return true;
+  const path = kind === "DaemonSet" ? ["status", "desiredNumberScheduled"] : ["spec", "replicas"];
+  const wanted = Number(fieldAt(object, ...path) ?? 1);
+  const limit = (name: string, fallback: number | string, round: (count: number) => number) => {
+    const value = fieldAt(strategy, "rollingUpdate", name) ?? fallback;
+    return typeof value === "string" ? round((Number.parseInt(value, 10) * wanted) / 100) : Number(value);
+  };
+  const isDeployment = kind === deploymentKind.kind;
+  const surge = limit("maxSurge", isDeployment ? "25%" : 0, Math.ceil);
+  const unavailable = limit(
+    "maxUnavailable",
+    isDeployment ? "25%" : 1,
+    isDeployment ? Math.floor : Math.ceil,
+  );
+  // If both limits come to 0, the controllers replace one Pod at a time.
+  return Math.max(unavailable, surge === 0 ? 1 : 0) >= wanted;
 }
 
 function controllerOf({ metadata: { ownerReferences = [] } }: KubernetesObject) {

@@ -9,6 +9,7 @@ import type { KubernetesTarget } from "../kubernetes/target";
 import { belowStack } from "../util/type-token";
 import { containsUnknown } from "../util/values";
 import type { CurrentClass } from "./current-classes";
+import { OldKeys } from "./old-keys";
 import { identifyAccess, type DriverAccess } from "./resource-id";
 import type { StackState } from "./stack-state";
 import { isDeclared, type History, type Steps } from "./steps";
@@ -27,7 +28,7 @@ export interface WorkloadSecret {
   readonly __formerSecrets?: string | undefined;
   /** Until it exists with this owner, workloads still use the controller's Secret, as after `--target`. */
   readonly ownerUid?: string | undefined;
-  /** A change of the Secret restarts the workloads that use it. */
+  /** See `RestartMode` in keys/situation.ts. */
   readonly restartWorkloads?: boolean | undefined;
 }
 
@@ -65,7 +66,16 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
     | undefined;
   readonly waitingKeys: readonly Key[];
   readonly notes?: KeyNotes<Key> | undefined;
+  /** Absent for an adopted account. */
+  readonly rights?: {
+    /** The terms with which its own or a waiting key was granted, if they are known. */
+    readonly of: (key: WaitingKey) => KeyTerms | undefined;
+    /** True if this account is known to lack a right that the terms give. */
+    readonly lackSomeOf: (terms: KeyTerms) => boolean;
+  };
 }
+
+export type KeyTerms = Pick<GrantedRights, "parameters" | "policyActions">;
 
 /** What a later run needs to find the holders of an entry's keys, stored as the secret output `__keyNotes`. */
 export interface KeyNotes<Key extends WaitingKey = WaitingKey> {
@@ -181,6 +191,10 @@ class Access {
   verifiedRights: GrantedRights | undefined;
   /** Absent if the updates that replaced its earlier accounts have finished. */
   earlierUpdate: "unfinished" | "unknown" | undefined;
+  /** No successful update has seen the access since its last replacement. */
+  followsReplacement = false;
+  /** The key that this run has got with an ObjectBucketClaim. Such a component has no access, and so no `current`. */
+  claimKey: Account["credentials"];
   /** The unlisted keys of an unfinished update that have turned out to be held, and that this one lists. */
   lateKeys: readonly WaitingKey[] = [];
   readonly #keys = new Map<string, KeyRecord>();
@@ -203,6 +217,8 @@ class Access {
         | "precondition"
         | "verifiedRights"
         | "earlierUpdate"
+        | "followsReplacement"
+        | "claimKey"
         | "lateKeys"
       >
     >,
@@ -250,6 +266,7 @@ interface ComponentSecret {
 
 /** One record for each access. It belongs to the {@link History} of the access, which follows aliases and rotations. */
 export class AccessRecords {
+  readonly oldKeys = new OldKeys();
   /** Also by the URN of an app component and by the UID of an object, for the calls of other resources. */
   readonly #records = new Map<History | string, AccessRecord>();
   /** By the component's URN below the stack. */

@@ -8,10 +8,12 @@ export interface RestartAttempts {
   readonly at: number;
 }
 
-/** What `restartWorkloads` has done in this run. All Secrets share it, so that a workload restarts once. */
+/** The restarts of this run. All Secrets share them, so that a workload restarts once. */
 export class Restarts {
   /** By the workload's cluster, kind and path. */
   readonly attempts = new Map<string, RestartAttempts>();
+  /** Why the API server has rejected a restart that the program did not ask for, by the same keys. It is not repeated. */
+  readonly denials = new Map<string, string>();
   /** The workloads that a warning has named, each with its Secret. */
   readonly reported = new Set<string>();
   /** The records of the accesses of which Pulumi has deleted an entry. */

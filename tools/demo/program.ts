@@ -28,8 +28,6 @@ new k8s.apps.v1.Deployment("web", {
 /** The source of the program that the demo prints and deploys. */
 export function appProgram(inputs: ProgramInputs): string {
   const { store, namespace, deployment, name, trigger, existingBucket } = inputs;
-  // Without a workload that has the podAnnotations, a new trigger warns unless Pulumi may restart the Secret's users.
-  const restart = deployment ? "" : " restartWorkloads: true,";
   const bucket = `import * as cosi from "pulumi-cosi";
 
 const namespace = "${namespace}";
@@ -38,7 +36,7 @@ const driver = new cosi.Driver("store", {
 });
 const photos = new cosi.AppBucket("${name}", {
   namespace, driver, deletionPolicy: "Delete", settings: { emptyOnDelete: true },
-  rotation: { trigger: "${trigger}" },${restart}
+  rotation: { trigger: "${trigger}" },
 });
 new cosi.AppBucket("archive", { namespace, driver, existingBucketId: "${existingBucket}" });`;
   return withStoreInputs(

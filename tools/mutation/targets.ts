@@ -28,6 +28,8 @@ export const targets: readonly Target[] = [
   guard("provider/deletion/in-use.ts"),
   decision("provider/keys/decision.ts"),
   guard("provider/keys/holders.ts"),
+  guard("provider/keys/situation.ts", "test/provider/keys/holders.test.ts"),
+  guard("provider/run/old-keys.ts"),
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),

@@ -69,7 +69,7 @@ export interface GrantedAccount extends IssuedCredentials {
   __hasNewerTerms?: true;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
-  /** See `adoptionTime` in adopting/adopted-key.ts. */
+  /** See granting/key-date.ts. Up to 0.11.0, only an adopted key has it. */
   __adoptedAt?: string;
   /** Absent until the renewal of an expiring token is attempted. */
   renewal?: Renewal;

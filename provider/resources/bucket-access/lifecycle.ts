@@ -66,7 +66,7 @@ import {
   revokeOrphans,
 } from "./removing/remove";
 import { unrecordedBucketIn } from "./granting/unconfirmed-buckets";
-import { adoptionTime } from "./adopting/adopted-key";
+import { keyDate } from "./granting/key-date";
 import { tryNewKey } from "./adopting/adopted-key-trial";
 import { withStoreAddress } from "./adopting/adopted-address";
 
@@ -88,7 +88,7 @@ export async function create(
     await guardReissue(ctx, inputs);
     await tryNewKey(ctx, inputs, history.plan?.olds ?? history.stored);
     const account = await grant(ctx, inputs, { waitingKeys: replaced?.account.waitingKeys, inState });
-    return { ...account, ...(await adoptionTime(ctx, inputs, account)) };
+    return { ...account, ...(await keyDate(ctx, inputs, account)) };
   });
   return { id: inputs.name, outs };
 }

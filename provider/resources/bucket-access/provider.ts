@@ -2,7 +2,7 @@ import { reportingOldKeys } from "../../keys/failed-rotation";
 import { notesIn } from "../../keys/key-notes";
 import { withReplacedEntries } from "../../keys/replaced-entries";
 import { warnOfCutOff } from "../../keys/cut-off";
-import { completingRestart } from "../../keys/pending-restart";
+import { deletingEntry } from "../../keys/last-delete";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
@@ -27,7 +27,7 @@ import { remove } from "./removing/remove";
 import { accountOf } from "./granting/replacement";
 import type { AccessOutputs } from "./state";
 import { accessGuard, publishHiddenBucket } from "./checking/access-guard";
-import { inheritingKeys, revokingDueKeys, withSecretTerms } from "./removing/waiting-keys";
+import { inheritingKeys, revokingDueKeys, withConfirmedKeys, withSecretTerms } from "./removing/waiting-keys";
 
 /** The operations that `BucketAccess` and `DeploymentAccess` share. @param target The type of the accessed resource. */
 export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.Deployment") {
@@ -75,19 +75,20 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
       }),
 
     async read(id, olds) {
-      const result = await store.read(olds, () => read(ctx, id, olds));
+      const result = await store.read(olds, async () => {
+        const { props, ...rest } = await read(ctx, id, olds);
+        return props === undefined ? rest : { ...rest, props: await withConfirmedKeys(ctx, props) };
+      });
       return result.props === undefined ? result : { ...result, props: withSecretTerms(result.props) };
     },
 
     async delete(_id, olds, step) {
-      const deleteEntry = async () => {
-        const record = ctx.accesses.at(step.history);
-        await requireRightsToRestart(ctx, record);
-        await completingRestart(ctx, record, () => store.delete(olds, () => remove(ctx, olds, step), step));
-      };
       noteAddress(ctx, olds);
-      const entry = accountOf(ctx, olds);
-      await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
+      const record = ctx.accesses.at(step.history);
+      await deletingEntry(ctx, { entry: accountOf(ctx, olds), step, record }, async () => {
+        await requireRightsToRestart(ctx, record);
+        await store.delete(olds, () => remove(ctx, olds, step), step);
+      });
     },
   });
 }

@@ -1,11 +1,13 @@
 import { pathOf } from "../../kubernetes/object";
-import type { Account } from "../../run/access-records";
+import type { Account, KeyTerms } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { notesIn } from "../../keys/key-notes";
 import { keyTimesOf } from "../../keys/key-times";
 import { waitingKeysOf } from "../../keys/waiting-key";
 import type { ControlledInputs, ControlledOutputs, WaitingObject } from "./state";
 import { identifyControlled } from "../../run/resource-id";
+import { plain, readStringMap, tryParseRecord } from "../../util/values";
+import { gainedRights } from "../gained-rights";
 
 /** One generation of an access, for the decision about its keys. */
 export function accountOf(
@@ -22,10 +24,13 @@ export function accountOf(
     uid,
     checksum,
     grantedAt: access.grantedAt ?? null,
+    // In this mode, the API server has dated the grant.
+    ...(typeof access.grantedAt === "string" && { adoptedAt: access.grantedAt }),
     since: new Date().toISOString(),
   };
   const areIn = (values: readonly string[], except: readonly string[] = []) =>
     login.some((secret) => !except.includes(secret) && values.some((value) => value.includes(secret)));
+  const rights = grantedRightsOf(access);
   return {
     record: ctx.accesses.at(ctx.steps.of(identifyControlled(access))),
     label: pathOf(access),
@@ -44,5 +49,18 @@ export function accountOf(
     credentials: access.ready === true ? { login, areIn, key } : undefined,
     waitingKeys: waitingKeysOf(access),
     notes: notesIn(access),
+    rights: {
+      of: (one) => (one === key ? rights : undefined),
+      lackSomeOf: (other) => rights !== undefined && gainedRights(rights, other, { isKey: true }).length > 0,
+    },
   };
+}
+
+/** Unknown if the class could not be read before the grant. */
+export function grantedRightsOf({
+  __grantedRights: stored,
+}: Partial<ControlledOutputs>): KeyTerms | undefined {
+  return stored === undefined
+    ? undefined
+    : { parameters: readStringMap(tryParseRecord(plain(stored) as string)) };
 }

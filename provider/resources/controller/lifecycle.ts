@@ -19,7 +19,7 @@ import type { Account } from "../../run/access-records";
 import { notesIn, notesOutput } from "../../keys/key-notes";
 import { withReplacedEntries } from "../../keys/replaced-entries";
 import { warnOfCutOff } from "../../keys/cut-off";
-import { completingRestart } from "../../keys/pending-restart";
+import { deletingEntry } from "../../keys/last-delete";
 import { revokeByEvidence, revokeKey, type RevokePermit } from "../../keys/revoke";
 import {
   deleteCall,
@@ -45,6 +45,7 @@ import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
 import {
+  ifAllowed,
   requireServedVersion,
   requireSource,
   type ControlledKind,
@@ -71,6 +72,7 @@ import {
   type Provisioned,
   type WaitingObject,
 } from "./state";
+import { stillWorksAtEndpoint } from "./revoked-key";
 import { Warnings } from "./warnings";
 
 /** Builds the provider of one kind. It writes only the object's spec and metadata (OS1-082, OBC-108). */
@@ -104,14 +106,11 @@ export function controlledProvider(
       }),
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
     async delete(_id, state, step) {
-      const deleteEntry = async () => {
+      const record = recordOf(ctx, model, state, step.history);
+      await deletingEntry(ctx, { entry: accountOf(ctx, state), step, record }, async () => {
         await requireRights(state, step.history);
-        await completingRestart(ctx, recordOf(ctx, model, state, step.history), () =>
-          lifecycle.delete(state, step),
-        );
-      };
-      const entry = accountOf(ctx, state);
-      await reportingOldKeys(ctx.accesses.ofDeleted(entry, step.history), deleteEntry, entry);
+        await lifecycle.delete(state, step);
+      });
     },
   });
   return hosted(ctx, { ...operations, emptyData: (inputs) => emptyDataOf(model, inputs) });
@@ -128,9 +127,14 @@ class Lifecycle {
     generation: number,
   ): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
     const desired = desiredObject(inputs, generation);
-    const account = this.#use({ ...inputs, objectName: desired.metadata.name });
+    const named = { ...inputs, objectName: desired.metadata.name };
+    const { record } = this.#use(named);
+    const observer = await this.#observer(named);
+    // An edit of the class can take rights away, which decides whether the old key may stay valid.
+    const { kind, ...reference } = this.model.source(desired);
+    const accessClass = record.replaced && (await ifAllowed(observer.client.get(kind, reference)));
+    const account = this.#use({ ...named, ...grantedClassOf(inputs, accessClass ?? undefined) });
     const { announce, ...keys } = await inheritWaitingKeys(this.ctx, account);
-    const observer = await this.#observer({ ...inputs, objectName: desired.metadata.name });
     const existing = await this.#resumeOrAdopt(observer, inputs, desired);
     const { object, source } =
       existing === undefined
@@ -283,7 +287,11 @@ class Lifecycle {
       };
       const key = call.account.credentials?.key;
       await (key
-        ? revokeKey(this.ctx, { ...call, key }, { observed: {}, send })
+        ? revokeKey(
+            this.ctx,
+            { ...call, key },
+            { observed: {}, send, stillWorks: () => stillWorksAtEndpoint(this.ctx, state) },
+          )
         : revokeByEvidence({ hasCredentials: false }, send));
       return;
     }
@@ -297,6 +305,7 @@ class Lifecycle {
   #use(state: Parameters<typeof accountOf>[1]): Account<WaitingObject> {
     const account = accountOf(this.ctx, state);
     if (state.claimUid !== undefined) account.record.use(account);
+    else this.ctx.accesses.at(state.resource).expect({ claimKey: account.credentials });
     return account;
   }
 

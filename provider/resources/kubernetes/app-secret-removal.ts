@@ -4,6 +4,7 @@
 import { setTimeout as pause } from "node:timers/promises";
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { requireNoReadersSince } from "../../keys/revoke";
+import { rememberRevokedKeys } from "../../keys/revoked-keys";
 import { backupOf, type Adoption } from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
@@ -14,7 +15,6 @@ import { removeDataObject, writeDataObject } from "../../lifecycle/data-object";
 import type { RunContext } from "../../run/context";
 import { isDeclared, type DeleteStep } from "../../run/steps";
 import { errorDetail } from "../../util/errors";
-import { select } from "../../util/select";
 import { sameValue } from "../../util/values";
 import {
   currentRecord,
@@ -56,6 +56,7 @@ export async function removeSecret(
     ctx.log.warn("Secret", pathOf(props), "was not deleted, because this stack does not own it");
     return;
   }
+  rememberRevokedKeys(ctx, found);
   // After `--replace`, or a rename without an alias, Pulumi deletes this entry although another resource of the program
   // has the same Secret. The workloads still need that Secret, so it must not be deleted.
   const { declared } = ctx.accesses.secretOf(ctx.objectWriters.writerOf({ ...props, kind: secretKind }));
@@ -127,7 +128,14 @@ async function release(
   // somebody has edited its values, the time of the adoption no longer shows which key a Pod has, so the delete of the
   // access decides, as in any other removal.
   const isMoved = isDeclared(history);
-  const withoutValues = { namespace, name, data: {}, annotations, adoptSecret: true };
+  const withoutValues = {
+    namespace,
+    name,
+    data: {},
+    annotations,
+    adoptSecret: true,
+    restartWorkloads: false,
+  };
   if (since === undefined || isMoved || edited.length > 0)
     await rewrite(ctx, client, removed, withoutValues, removed);
   else await revertAdoption(ctx, client, removed, found, [withoutValues, since]);
@@ -154,7 +162,7 @@ async function revertAdoption(
   [withoutValues, since]: readonly [SharedContent, string],
 ): Promise<void> {
   const mark = { [overwrittenAnnotation]: since };
-  const restored = { ...withoutValues, ...select(removed, ["restartWorkloads"]) };
+  const restored = { ...withoutValues, restartWorkloads: removed.restartWorkloads };
   const advice =
     `To return them to the earlier values, copy the data of ${describe(secretKind, backupOf(found))} into it, restart ` +
     "them and repeat the command.";
@@ -179,8 +187,8 @@ async function revertAdoption(
 }
 
 /**
- * Writes `content` to the Secret of a resource that is being deleted, and restarts the workloads if `content` has
- * `restartWorkloads`.
+ * Writes `content` to the Secret of a resource that is being deleted. If that changes the data, it restarts the workloads,
+ * unless `content` has `restartWorkloads: false`.
  *
  * @param former The data, labels and annotations to remove unless `content` has them too.
  */
@@ -191,7 +199,7 @@ async function rewrite(
   content: SharedContent,
   former: Written,
 ): Promise<void> {
-  const marked = await withPendingRestart(client, withKeyTimes(ctx, content));
+  const marked = await withPendingRestart(client, withKeyTimes(ctx, content), { isRevert: true });
   const written = await writeDataObject(client, secretFormat, marked, former, async (found) => {
     if (!(await isOwnSecret(ctx, found, removed))) throw foreignSecretError(found);
     if (!isShared(found, content)) return undefined;

@@ -1,8 +1,9 @@
-// The Secret's part of `restartWorkloads`. A write that changes the data also marks the Secret with an annotation,
-// which stays until the restart is complete. This file adds that mark, and decides whether the Secret's own step
-// restarts the workloads, or leaves that to the later delete of the old key.
+// The Secret's part of restarting workloads. A write that replaces the key, or with `restartWorkloads` any data, also marks
+// the Secret with an annotation, which stays until the restart is complete. This file adds that mark, and decides whether
+// the Secret's own step restarts the workloads, or leaves that to the later delete of the old key.
 import {
   awaitRestart,
+  isAvoidingDowntime,
   isMarked,
   readPendingRestart,
   removeMark,
@@ -11,15 +12,26 @@ import {
 } from "../../keys/pending-restart";
 import { isFailedRestart, requireRestartRights } from "../../keys/restart";
 import { isRunning, listSecretUsers } from "../../keys/secret-users";
+import { restartModeOf, type RestartMode } from "../../keys/situation";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat, type DataObjectContent } from "../../kubernetes/data-object-format";
+import { KubernetesError } from "../../kubernetes/kubernetes-error";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
-import type { AccessRecord, KeyPlan } from "../../run/access-records";
+import { resourceAnnotation } from "../../kubernetes/ownership";
+import type { AccessRecord } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { containsUnknown, sameValue } from "../../util/values";
 import { managedPart } from "./adopted-secret";
 
-type Content = DataObjectContent & { readonly restartWorkloads?: boolean };
+type Content = DataObjectContent & { readonly restartWorkloads?: boolean | undefined };
+
+/** What a write does to the key in a Secret. */
+export interface KeyChange {
+  /** The record of the component's key. */
+  readonly access?: AccessRecord | undefined;
+  /** The write restores an earlier key, and the later one is revoked next. */
+  readonly isRevert?: boolean;
+}
 
 /**
  * Tells the user that the update will restart workloads. Call it from `check`, so that a preview shows the message too.
@@ -28,27 +40,65 @@ export function announceRestart(
   ctx: RunContext,
   olds: Partial<Content>,
   news: Content,
-  key: KeyPlan | undefined,
+  { plan, replaced }: AccessRecord,
 ): void {
-  if (news.restartWorkloads !== true || olds.data === undefined || sameValue(olds.data, news.data)) return;
+  if (olds.data === undefined || sameValue(olds.data, news.data)) return;
   // No running Pod uses a Secret under a new name or namespace. Pointing a workload to it already starts new Pods.
   if (olds.namespace !== news.namespace || olds.name !== news.name) return;
-  const condition = key?.change !== "replaced" && containsUnknown(news.data) ? ", if its data changes" : "";
-  ctx.log.info(`This update restarts the workloads that use ${describe(secretKind, news)}${condition}.`);
+  const [mode, secret] = [restartModeOf(news), describe(secretKind, news)];
+  if (mode === "byDefault" && replaced !== undefined)
+    ctx.log.info(`This update restarts the workloads that would keep the old key of ${secret}.`);
+  if (mode !== "always") return;
+  const condition = plan?.change !== "replaced" && containsUnknown(news.data) ? ", if its data changes" : "";
+  ctx.log.info(`This update restarts the workloads that use ${secret}${condition}.`);
 }
 
 /** Returns the content to write, marked if the write requires a restart. */
-export async function withPendingRestart(client: KubernetesClient, content: Content): Promise<Content> {
-  if (content.restartWorkloads !== true) return content;
-  await requireRestartRights(client, content);
+export async function withPendingRestart(
+  client: KubernetesClient,
+  content: Content,
+  change: KeyChange,
+): Promise<Content> {
+  const mode = restartModeOf(content);
+  if (mode === "never" || (mode === "byDefault" && !mayReplaceKey(change))) return content;
+  if (mode === "always") await requireRestartRights(client, content);
   const found = await client.get(secretKind, content);
   if (found !== undefined && sameValue(decoded(secretFormat, managedPart(found, content)), content.data))
     return content;
-  const users = await listSecretUsers(client, content);
-  // The Secret does not exist. Pods that are waiting for it will start with the new data by themselves. Only running
+  if (mode === "byDefault" && !replacesKey(found, content, change)) return content;
+  const users = await listSecretUsers(client, content).catch((error: unknown) => {
+    if (mode === "always" || !(error instanceof KubernetesError)) throw error;
+    return error.forbidden ? undefined : [];
+  });
+  // If the Secret does not exist, Pods that are waiting for it will start with the new data by themselves. Only running
   // Pods need a restart, because they have read an earlier Secret of this name that was deleted.
-  if (found === undefined && !users.some(isRunning)) return content;
-  return { ...content, annotations: { ...content.annotations, ...restartMark(found, users) } };
+  if (users === undefined || (found === undefined && !users.some(isRunning))) return content;
+  // The first write to a Secret of the user replaces a key that stays valid.
+  const isAdoption = found !== undefined && found.metadata.annotations?.[resourceAnnotation] === undefined;
+  const mark = restartMark(found, users, { avoidsDowntime: mode === "byDefault" && isAdoption });
+  return { ...content, annotations: { ...content.annotations, ...mark } };
+}
+
+function mayReplaceKey({ access, isRevert = false }: KeyChange): boolean {
+  return isRevert || (access?.current?.credentials ?? access?.claimKey) !== undefined;
+}
+
+/** True if a write with other data overwrites a key. A new address, or a new entry for the same key, restarts nothing. */
+function replacesKey(found: KubernetesObject | undefined, { data }: Content, change: KeyChange): boolean {
+  const { access, isRevert = false } = change;
+  const credentials = access?.current?.credentials ?? access?.claimKey;
+  if (isRevert || credentials === undefined) return isRevert;
+  const { login, areIn } = credentials;
+  const isRotation = (access?.replaced ?? access?.earlierUpdate) !== undefined;
+  // Neither a deleted Secret nor the Secret of a role has a password to compare.
+  if (found === undefined || login.length === 0) return isRotation;
+  const before = decoded(secretFormat, found);
+  const after = Object.entries(data).flatMap(([name, value]) => (isRotation || name in before ? value : []));
+  // A new secret can come with the same key ID, so each part of the login is looked for alone.
+  return login.some((part) => {
+    const others = login.filter((other) => other !== part);
+    return areIn(after, others) && !areIn(Object.values(before), others);
+  });
 }
 
 /**
@@ -66,18 +116,18 @@ export async function continueRestart(
   access?: AccessRecord,
 ): Promise<void> {
   if (!isMarked(written)) return;
-  if (content.restartWorkloads !== true) return removeMark(client, content);
-  // This update replaces the key, and Pulumi deletes the old access after it has updated all workloads. That delete
-  // does the restart, in `completingRestart`, so that a workload which Pulumi updates anyway restarts only once.
-  if (access?.replaced !== undefined && !ctx.restarts.deleted.has(access)) return;
+  const mode = restartModeOf(content);
+  if (mode === "never") return removeMark(client, content);
+  if (isLeftToDelete(ctx, mode, access)) return;
 
-  const { hasDependents, hasOldKey } =
-    method === "delete" ? { hasDependents: false, hasOldKey: false } : await laterSteps(ctx, content);
+  const { hasDependents, hasOldKey } = await laterSteps(ctx, content, method);
+  if (mode === "byDefault" && hasOldKey) return;
   // Pulumi updates the Secret's dependents only after this step, and one of those updates may be what a broken workload
   // needs. Waiting here would block that fix, so wait only if no such step follows. A new Secret's dependents are not
   // in the state yet, so a create assumes that it has some.
   const mayWait = method !== "create" && !hasDependents && !hasOldKey;
-  const restart = await readPendingRestart(client, content, { precedesWorkloads: !mayWait });
+  const byDefault = mode === "byDefault" ? defaultScopeOf(written, access) : undefined;
+  const restart = await readPendingRestart(client, content, { precedesWorkloads: !mayWait, byDefault });
   const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
   try {
     if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
@@ -93,10 +143,27 @@ export async function continueRestart(
 }
 
 /**
+ * True if Pulumi deletes the old access after it has updated all workloads. That delete does the restart, in
+ * `completeRestart`, so that a workload which Pulumi updates anyway restarts only once. It also does the default restart of
+ * a retry, because only that delete knows why the key ends, and so which workloads to restart.
+ */
+function isLeftToDelete(ctx: RunContext, mode: RestartMode, access: AccessRecord | undefined): boolean {
+  if (access === undefined || ctx.restarts.deleted.has(access)) return false;
+  return access.replaced !== undefined || (mode === "byDefault" && access.earlierUpdate === "unfinished");
+}
+
+/** No later step keeps the old key valid, unless it is the user's own, or the unreadable state hides such a step. */
+function defaultScopeOf(written: KubernetesObject, access: AccessRecord | undefined) {
+  const avoidsDowntime = isAvoidingDowntime(written) || access?.earlierUpdate === "unknown";
+  return { avoidsDowntime, includesKeyless: false, component: access?.component };
+}
+
+/**
  * Which steps follow the Secret's in this update: updates of its dependents, and the delete of an access that a failed
  * rotation has left. If the state is unknown, this assumes dependents, so that the Secret's step blocks nothing.
  */
-async function laterSteps(ctx: RunContext, content: Content) {
+async function laterSteps(ctx: RunContext, content: Content, method: "create" | "update" | "delete") {
+  if (method === "delete") return { hasDependents: false, hasOldKey: false };
   const state = await ctx.state.read();
   if (state === undefined) return { hasDependents: true, hasOldKey: false };
   return state.surroundingsOfSecret(content) ?? { hasDependents: false, hasOldKey: false };

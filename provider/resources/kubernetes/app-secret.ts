@@ -151,6 +151,7 @@ export function createProvider(ctx: RunContext) {
     const content = await withPendingRestart(
       client,
       withKeyTimes(ctx, withCreationRecord(contentOf(inputs))),
+      { access },
     );
     const written = {
       ...inputs,
@@ -227,7 +228,7 @@ export function createProvider(ctx: RunContext) {
         { ...contentOf(inputs), kubernetes: inputs.kubernetes },
         olds,
       );
-      announceRestart(ctx, olds, inputs, plan);
+      announceRestart(ctx, olds, inputs, ctx.accesses.at(news.resource));
       return { ...inputs, ...planChecksum(olds, inputs, plan) };
     },
 

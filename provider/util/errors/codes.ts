@@ -147,11 +147,11 @@ interface AccessCodes {
   FirstBucketChanged: never;
   /** Workloads still use an old key, so it was not revoked, reissued or released to the provider that deletes it. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
   OldKeyHeld: never;
-  /** Warning: the named workloads started with a key that is now revoked, or that another provider may delete. Restart them. For later rotations, use `podAnnotations` or `restartWorkloads`, or for Jobs `rotation.overlapHours`. For a key from `existingAccount`, set its `waitForPods`. */
+  /** The named workloads started with a key that is now revoked, or that another provider may delete. Restart them. If an update could not restart them after a `trigger`, a move or a loss of rights, it fails once, so run `pulumi up` again. To let Jobs finish in later rotations, set `rotation.whenInUse` to `"keep"`, or `rotation.overlapHours`. For a key from `existingAccount`, set its `waitForPods`. */
   OldKeyInUse: never;
-  /** Warning: a key was revoked without waiting for its Pods, because they could not be listed. Allow `list` on Pods in the Secret's namespace. `waitForPods` on a resource that writes no Secret also gives this warning. */
+  /** The Pods that use a key could not be listed. A routine rotation stops for that, and any other key is revoked with this warning. Allow `list` on Pods in the Secret's namespace, or set `rotation.whenInUse` to `"revoke"`. `waitForPods` on a resource that writes no Secret also gives this warning. */
   PodsUnchecked: never;
-  /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. `podAnnotations` or `restartWorkloads` restart the workloads in later rotations. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
+  /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
   OldKeyValid: never;
   /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights, unless the message names another step. Undo any other change in the store, or change `rotation.trigger`. */
   AccountChanged: never;
@@ -161,7 +161,7 @@ interface AccessCodes {
   RecordMissing: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. If it comes from `existingAccount`, correct that input, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false` to use the key anyway. */
   KeyRejected: never;
-  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false`. If the driver returned the old key for a new `rotation.trigger`, replace the key in the store and in the driver's configuration, or revert the trigger. */
+  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, only the update of a `trigger` fails for this, and only once. `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
   KeyStillValid: never;
   /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
   KeyUnverified: never;
@@ -173,15 +173,15 @@ interface AccessCodes {
   SecretNotRotated: never;
   /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
   RevertedKeyInUse: never;
-  /** `restartWorkloads` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. In a rotation, the error also says [whether the old key is valid](rotation-reference.md#failed-updates). */
+  /** `restartWorkloads: true` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. In a rotation, the error also says [whether the old key is valid](rotation-reference.md#failed-updates). */
   RestartFailed: never;
-  /** Warning: `restartWorkloads` cannot roll out the named workloads. Replace their Pods yourself, or set `rotation.overlapHours` to let Jobs finish. */
+  /** Warning: the update could not restart the named workloads, for the reason in the message. Replace their Pods yourself. For later rotations, allow `get` and `patch` on them, or set `rotation.overlapHours` to let Jobs finish. */
   NotRestarted: never;
-  /** Warning: a new `rotation.trigger` revokes the old key even under Pods that use it. Set `restartWorkloads`, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
+  /** Warning: with `restartWorkloads: false`, a new `rotation.trigger` revokes the old key under the Pods that use it. Remove that input, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
   RestartNeeded: never;
-  /** A workload that `restartWorkloads` restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
+  /** A workload that the update restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
   WorkloadUnavailable: never;
-  /** Warning: `restartWorkloads` restarted the named workloads, but cannot [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
+  /** Warning: the update restarts the named workloads, but cannot [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
   RestartUnchecked: never;
 }
 

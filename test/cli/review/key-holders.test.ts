@@ -21,7 +21,7 @@ const annotated = (secret: string, value = "a".repeat(32)) =>
   inputs({ annotations: { [`checksum.pulumi-cosi/${secret}`]: value } });
 
 function secret(more: object = {}) {
-  const own = { namespace: "shop", name: "photos", ...more };
+  const own = { namespace: "shop", name: "photos", restartWorkloads: false, ...more };
   return step("update", "pulumi-nodejs:dynamic/cosi/kubernetes:Secret", "photos", own, own, { parent });
 }
 
@@ -50,10 +50,24 @@ for (const type of [
     const leak = replaced({ trigger: 2 });
     const release = { namespace: "shop", values: { s3: { existingSecret: "photos" } } };
     const restarting = secret({ restartWorkloads: true });
+    const byDefault = secret({ restartWorkloads: undefined });
+    const paused = web(inputs({ spec: { paused: true } }));
+    const withRights = (before: object, after: object) => ({
+      ...step(
+        "replace",
+        type,
+        "photos",
+        { name: "k1", parameters: before },
+        { name: "k2", parameters: after },
+        { parent, outputs: { accountId: "k1" } },
+      ),
+      replaceReasons: ["parameters"],
+    });
     const disrupted = (steps: object[]) =>
-      findingsOf(...steps, ...(steps.includes(restarting) ? [] : [secret()])).filter(
-        ({ category }) => category === "workload-disrupted",
-      );
+      findingsOf(
+        ...steps,
+        ...(steps.includes(restarting) || steps.includes(byDefault) ? [] : [secret()]),
+      ).filter(({ category }) => category === "workload-disrupted");
 
     for (const [title, steps] of Object.entries({
       "a new trigger": [leak, web()],
@@ -66,6 +80,16 @@ for (const type of [
         restarting,
         web(inputs({ spec: { paused: true } })),
       ],
+      // In controller mode, the rights are in a class.
+      ...(!type.includes("controller") && {
+        "a narrower mode under a paused Deployment": [
+          withRights({}, { accessMode: "ro" }),
+          byDefault,
+          paused,
+        ],
+        "a new prefix under a paused Deployment": [withRights({}, { prefix: "a/" }), byDefault, paused],
+      }),
+      "a leaked waiting key, for which nothing restarts by default": [waiting("trigger"), byDefault, web()],
       "an envFrom with a prefix": [
         leak,
         web(
@@ -92,6 +116,9 @@ for (const type of [
     for (const [title, steps] of Object.entries({
       podAnnotations: [leak, web(annotated("photos"), annotated("photos", unknownText))],
       restartWorkloads: [leak, restarting, web()],
+      "the default restart": [leak, byDefault, web()],
+      "a wider mode under a paused Deployment": [withRights({ accessMode: "ro" }, {}), byDefault, paused],
+      "a narrower mode with restartWorkloads: false": [withRights({}, { accessMode: "ro" }), paused],
       Reloader: [leak, web(inputs({ metadata: { annotations: { "reloader.stakater.com/auto": "true" } } }))],
       "another namespace": [leak, web(inputs({ metadata: { namespace: "ops" } }))],
       "a reread file": [replaced({ whenInUse: "revoke" }), web(inputs({ pod: mounted }))],

@@ -75,7 +75,7 @@ describe("docs/hosted-stores.md, with the Pulumi CLI", function () {
       /^credential-rotated: .* without waiting for Pods$/,
     );
 
-    const rotated = edited(programs.rotated, "restartWorkloads: true,", "$& rotation: { waitSeconds: 1 },");
+    const rotated = edited(programs.rotated, "existingAccount:", "rotation: { waitSeconds: 1 }, $&");
     assert.match(
       await review(rotated, "--save-plan", "plan.json"),
       /^credential-rotated: .* once no Pod has it$/,

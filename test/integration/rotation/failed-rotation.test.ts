@@ -229,7 +229,7 @@ describe("a rotation that meets an obstacle [DATA-015]", () => {
     await stack.up(listing("media", "audit", "logs"));
     assert.equal(await oldKeyWorks(), true);
     const output = await stack.up(listing("audit", "logs", "media"));
-    assertCode(output, "FirstBucketChanged", /keep media\S* first.*restartWorkloads/);
+    assertCode(output, "FirstBucketChanged", /keep media\S* first.*second access/);
     assert.equal(await oldKeyWorks(), false);
   });
 });

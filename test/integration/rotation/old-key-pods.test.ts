@@ -27,7 +27,7 @@ import {
   type Cluster,
 } from "../../support/kubernetes/shared-cluster";
 
-describe("the Pods that use an old key [DATA-015]", function () {
+describe("the Pods that use an old key, if nothing restarts them [DATA-015]", function () {
   this.timeout(120_000);
   const secret = new Lifecycle(inCurrentRun(createProvider));
   const resource = "cosi:index:AppBucket::photos";
@@ -48,7 +48,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     bucketName: "a",
     bucketId: "a",
     rotation,
-    workloadSecret: { kubernetes, namespace, name: "photos" },
+    workloadSecret: { kubernetes, namespace, name: "photos", restartWorkloads: false },
     ...edits,
   });
   const currentKey = () => String(access.outputs["accessKeyId"]);
@@ -69,6 +69,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
       namespace,
       name,
       data,
+      restartWorkloads: false,
       ...secretEdits,
     };
     if (written !== undefined) await secret.check(written, inputs);
@@ -283,7 +284,9 @@ describe("the Pods that use an old key [DATA-015]", function () {
     });
     for (const [name, pod] of Object.entries({ ...holders, ...others })) await startPod(name, pod);
     secretEdits = { adoptSecret: true };
-    edits = { workloadSecret: { kubernetes: api.target, namespace, name: "shared" } };
+    edits = {
+      workloadSecret: { kubernetes: api.target, namespace, name: "shared", restartWorkloads: false },
+    };
     await writeSecret("shared");
     const namedIn = (output: string) =>
       [...output.matchAll(/Pod test-[\d-]+\/(\w+)/g)].map(([, name]) => name);
@@ -474,7 +477,9 @@ describe("the Pods that use an old key [DATA-015]", function () {
     ]) {
       it(`are found when ${title}`, async () => {
         await startDeployment();
-        edits = { workloadSecret: { kubernetes: api.target, namespace, name: "pictures" } };
+        edits = {
+          workloadSecret: { kubernetes: api.target, namespace, name: "pictures", restartWorkloads: false },
+        };
         changeRights();
         await update(unchanged, stored);
         await update(unchanged, stored);
@@ -674,7 +679,7 @@ describe("the Pods that use an old key [DATA-015]", function () {
     };
     const rotate = (trigger: number) => update({ trigger, whenInUse: "keep" }, "pictures");
     await allowSecret("pictures");
-    edits = { workloadSecret: { kubernetes, namespace, name: "pictures" } };
+    edits = { workloadSecret: { kubernetes, namespace, name: "pictures", restartWorkloads: false } };
     const former = written ?? {};
     await rotate(1);
     await secret.delete(former);

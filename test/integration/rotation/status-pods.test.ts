@@ -19,7 +19,7 @@ describe("the Pods that lack the current key, in status and in an update [DATA-0
     {
       type: "AppBucket",
       name: "photos",
-      args: { driver, namespace: "staging", bucketName: "photos", ...args },
+      args: { driver, namespace: "staging", bucketName: "photos", restartWorkloads: false, ...args },
     },
   ];
   /** Revokes the old key without the two minutes for Pods to catch up. */

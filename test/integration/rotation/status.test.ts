@@ -187,7 +187,7 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     await send("PUT", `${core}/pods/web/status`, { ...pod, status: { phase: "Running", containerStatuses } });
     // The API server's times have whole seconds.
     await setTimeout(2000);
-    const narrowed = photos({ accessMode: "ro" });
+    const narrowed = photos({ accessMode: "ro", rotation: { whenInUse: "keep" } });
     await up(narrowed);
     const held = await status();
     assert.deepEqual([held.code, rowOf(held, "photos")["STATUS"]], [1, "1 old key in use"]);

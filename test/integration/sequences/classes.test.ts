@@ -98,7 +98,7 @@ describe("the classes of a sequence's findings", function () {
 
   it("has a fault of wording if a warning omits the workload that holds a key", async () => {
     const held = `minio minio; staging add slot=a app; staging up
-      staging start-pods of=a kind=job; staging change-mode slot=a mode=ro; staging up`;
+      staging start-pods of=a kind=job; staging set-rotation of=a in-use=keep; staging change-trigger of=a; staging up`;
     assert.deepEqual(await findings(held), []);
     assert.deepEqual(await findings(held, replacingOutput(/job0/g, "")), [
       "wording: a run names the workloads that it cuts off, and those for which it keeps a key",

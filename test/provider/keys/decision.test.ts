@@ -16,7 +16,7 @@ const awaited = { adopted: true, waitsForPods: true };
 const staying = { ...none, staying: ["web"] };
 
 describe("the decision to revoke a key [DATA-015]", () => {
-  const causes = ["routine", "trigger", "move", "removal", "reissue"] as const;
+  const causes = ["routine", "trigger", "narrowing", "move", "removal", "reissue"] as const;
   /** The decision as `action:reason`: first for most causes, then for those that differ. */
   type Row = [string, Partial<RevokeFacts>, string, Partial<Record<RevokeCause, string>>?];
   const removes = { removal: "revoke" };

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
 import {
+  dependsOnDefaultRestart,
   expectedToMove,
   holdersAfterRevert,
   holdersBeforeReissue,
@@ -32,10 +33,11 @@ import { entry, hour, iso, key, ownKey, rotatedAt, waitingKey } from "./support/
 const grantedAt = rotatedAt - 24 * hour;
 const writtenAt = rotatedAt + 10_000;
 const now = rotatedAt + hour;
-const old = entry("old", {}, { grantedAt: iso(grantedAt) });
+const dates = { grantedAt: iso(grantedAt), adoptedAt: iso(grantedAt) };
+const old = entry("old", {}, dates);
 const next = entry("new", {}, { grantedAt: iso(rotatedAt) });
 const creating = ownKey("create", old, entry("new", { credentials: undefined }));
-const updating = waitingKey(key("old", { grantedAt: iso(grantedAt) }));
+const updating = waitingKey(key("old", dates));
 const deleting = ownKey("delete", old, next);
 const removing = ownKey("delete", old, undefined);
 
@@ -654,5 +656,58 @@ describe("the Pods that certainly lack the current key [DATA-015]", () => {
   it("include those of a deleted former Secret, but not those of a released one", () => {
     const judge = (live?: LiveSecret) => outdatedKeyOf(pod(), next, { secret: creds, role: "former", live });
     assert.deepEqual([judge(), judge(secretWith("own", now))], ["earlierKey", undefined]);
+  });
+});
+
+describe("the Pods of a component that does not set restartWorkloads [DATA-015]", () => {
+  const unset = (situation: Situation, more = {}): Situation => ({
+    ...situation,
+    declaredSecret: creds,
+    ...more,
+  });
+  const readable = (spec: object, more = {}) =>
+    workload({ object: { metadata: { name: "web" }, spec }, ...more });
+  const [web, single] = [readable({}), readable({ strategy: { type: "Recreate" } })];
+  const leak = ownKey("create", old, entry("new", { credentials: undefined, rotation: { trigger: 1 } }));
+  const off = { declaredSecret: { ...creds, restartWorkloads: false } };
+  const on = { declaredSecret: { ...creds, restartWorkloads: true } };
+  const narrowed = waitingKey(key("old", { ...dates, cause: "narrowing" }));
+  const rows: [string, Situation, SecretUser, string][] = [
+    ["a restart is predicted", unset(creating), pod(web), "-"],
+    ["the user may not read the workload", unset(creating), pod(), "staying"],
+    ["a routine restart would interrupt it", unset(creating), pod(single), "staying"],
+    ["a trigger restarts it anyway", unset(leak), pod(single), "-"],
+    ["restartWorkloads is false", unset(creating, off), pod(web), "staying"],
+    ["a rollout still has time", unset(deleting, { waitedMs: 0 }), pod(rolling), "leaving"],
+    ["a rollout is unfinished at the limit", unset(deleting), pod(rolling), "staying"],
+    ["a Pod is terminating at the limit", unset(deleting), pod(terminating), "staying"],
+    ["podAnnotations have asked for that rollout", unset(deleting), pod(rolling, annotated), "leaving"],
+    ["restartWorkloads has asked for it", unset(deleting, on), pod(rolling), "leaving"],
+    ["a later step may repair it", unset(updating), pod(readable({}, { isReplacingPod: true })), "upcoming"],
+    [
+      "its key has lost rights",
+      unset(narrowed, { waitedMs: 0 }),
+      pod(readable({}, { isReplacingPod: true })),
+      "leaving",
+    ],
+  ];
+  for (const [title, situation, user, expected] of rows) {
+    it(`are ${expected === "-" ? "no holders" : expected} if ${title}`, () => {
+      assert.equal(groupOf(situation, user, situation.method === "create" ? undefined : writtenAt), expected);
+    });
+  }
+
+  it("depend on the restart only if one holds the key and lacks podAnnotations", () => {
+    const depends = (situation: Situation, ...pods: SecretUser[]) =>
+      dependsOnDefaultRestart(situation, [usageOf(situation, []), usageOf(situation, pods)]);
+    const others = [pod(annotated), pod({ isKeyless: true }), pod(startedAt(Infinity))];
+    assert.deepEqual(
+      [
+        depends(unset(creating), ...others, pod()),
+        depends(unset(creating), ...others),
+        depends(unset(creating, on), pod()),
+      ],
+      [true, false, false],
+    );
   });
 });

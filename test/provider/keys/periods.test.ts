@@ -38,11 +38,12 @@ describe("the period of a key that the state has [DATA-015]", () => {
     situation: Situation = deleting,
   ) => periodOfKey(situation, { secret, role, live }, undefined, now);
 
-  it("starts 15 minutes before a grant, or at an adoption, or at an unknown time", () => {
-    const keys = [{ grantedAt: iso(grantedAt) }, { adoptedAt: iso(grantedAt) }, {}];
+  it("starts 15 minutes before a grant or at an adoption, and only by the API server's clock", () => {
+    const [local, server] = [{ grantedAt: iso(now) }, { adoptedAt: iso(grantedAt) }];
+    const keys = [{ ...local, ...server }, server, local, {}];
     assert.deepEqual(
       keys.map((times) => periodIn("current", undefined, waitingKey(key("old", times)))?.from),
-      [grantedAt - 900_000, grantedAt, "unknown"],
+      [grantedAt - 900_000, grantedAt, "unknown", "unknown"],
     );
   });
 
@@ -90,6 +91,12 @@ describe("the time at which our update replaced a key [DATA-015]", () => {
     const adopted = entry("new", {}, { adoptedAt: iso(now) });
     assert.deepEqual([replacedBy(next), replacedBy(adopted)], [rotatedAt, now]);
     assert.deepEqual([replacedBy(), replacedBy({ ...next, credentials: undefined })], [undefined, undefined]);
+  });
+
+  it("follows the API server if the clock that dated the grant is behind or ahead", () => {
+    const datedBy = (local: number) =>
+      replacedBy(entry("new", {}, { grantedAt: iso(local), adoptedAt: iso(rotatedAt) }));
+    assert.deepEqual([0, rotatedAt + 500, now].map(datedBy), [rotatedAt, rotatedAt + 500, rotatedAt + 2000]);
   });
 
   it("is that of the listing for a waiting key, even if the state lacks the account's credentials", () => {

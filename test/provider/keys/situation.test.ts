@@ -2,7 +2,9 @@ import assert from "node:assert/strict";
 import type { DriverReference } from "../../../provider/driver/reference";
 import type { RevokeFacts } from "../../../provider/keys/decision";
 import {
+  failsForHolders,
   limitsOf,
+  restartScopeOf,
   secretsOf,
   situationFacts,
   type Entry,
@@ -183,6 +185,72 @@ describe("the Secrets from which Pods may have read a key", () => {
     it(`are "${expected}" for ${title}`, () => {
       const paths = secretsOf(situation).map(({ namespace, name }) => `${namespace}/${name}`);
       assert.equal(paths.join(" "), expected);
+    });
+  }
+});
+
+describe("what the cause of a replacement means for the Pods of an app component [DATA-015]", () => {
+  const declaredSecret = { namespace: "shop", name: "creds" };
+  /** An entry with a mode, whose keys have the modes in their names. */
+  const withMode = (mode: string, fields: Partial<Entry> = {}) =>
+    entry(mode, {
+      rights: {
+        of: ({ name }) => ({ parameters: { mode: name.slice(0, 2) } }),
+        lackSomeOf: ({ parameters }) => mode === "ro" && parameters?.["mode"] === "rw",
+      },
+      ...fields,
+    });
+  const change = (from: Entry, to: Entry, more: Partial<Situation> = {}) =>
+    ownKey("delete", from, to, { declaredSecret, ...more });
+  const ofWaiting = (waiting: ReturnType<typeof key>, from: string, to: Entry) =>
+    change(withMode(from, { waitingKeys: [waiting] }), to, { key: waiting });
+  const [rw, ro] = [withMode("rw"), withMode("ro")];
+  const leak = { rotation: { trigger: 1 } };
+  const leaked = key("rw-older", { cause: "trigger" });
+  const rows: [string, Situation, string][] = [
+    ["more rights", change(ro, rw), "routine avoidsDowntime"],
+    ["fewer rights", change(rw, ro), "narrowing fails"],
+    [
+      "fewer rights with restartWorkloads: true",
+      change(rw, ro, { declaredSecret: { ...declaredSecret, restartWorkloads: true } }),
+      "narrowing fails",
+    ],
+    [
+      "fewer rights with restartWorkloads: false",
+      change(rw, ro, { declaredSecret: { ...declaredSecret, restartWorkloads: false } }),
+      "routine avoidsDowntime",
+    ],
+    [
+      "fewer rights of a claim's access",
+      change(rw, ro, { declaredSecret: undefined }),
+      "routine avoidsDowntime",
+    ],
+    ["an adopted successor", change(rw, entry("new")), "routine avoidsDowntime"],
+    ["an adopted old key", change(entry("old"), ro, { isAdopted: true }), "routine"],
+    ["a key that has ended", change(ro, rw, { hasEnded: true }), "routine"],
+    ["a trigger", change(rw, withMode("rw", leak)), "trigger fails"],
+    [
+      "a trigger that keeps the key",
+      change(rw, withMode("rw", { rotation: { trigger: 1, whenInUse: "keep" } })),
+      "trigger fails",
+    ],
+    ["a schedule that revokes", change(rw, withMode("rw", { rotation: { whenInUse: "revoke" } })), "routine"],
+    ["a move", change(rw, withMode("rw", { buckets: ["videos"] })), "move includesKeyless fails"],
+    ["a waiting key that has the lost rights too", ofWaiting(key("rw-older"), "rw", ro), "narrowing fails"],
+    ["a waiting key that never had them", ofWaiting(key("ro-older"), "rw", ro), "routine"],
+    ["a wider key that already waited", ofWaiting(key("rw-older"), "ro", ro), "routine avoidsDowntime"],
+    [
+      "a leaked key that already waited, in a routine rotation",
+      ofWaiting(leaked, "rw", rw),
+      "trigger avoidsDowntime",
+    ],
+    ["a leaked waiting key in an update", { ...waitingKey(leaked), declaredSecret }, "trigger"],
+  ];
+  for (const [title, situation, expected] of rows) {
+    it(`is "${expected}" for ${title}`, () => {
+      const flags = Object.entries({ ...restartScopeOf(situation), fails: failsForHolders(situation) });
+      const { cause } = situationFacts(situation, rotatedAt);
+      assert.equal([cause, ...flags.flatMap(([name, isSet]) => (isSet ? name : []))].join(" "), expected);
     });
   }
 });

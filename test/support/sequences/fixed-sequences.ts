@@ -365,7 +365,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging set-rotation of=a overlap=0; staging up-failing-step at=3 then=revert
     staging repair-pods; staging change-trigger of=a; staging up-in-outage at=1 lost-reply then=revert`,
   "the import of an older state during a stuck rollout": `minio minio
-    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain stalls
+    staging add slot=a app; staging toggle-restart of=a off; staging up-once; staging start-pods of=a kind=plain stalls
     staging change-trigger of=a; staging up; staging toggle-restart of=a; staging import-state age=1`,
   "the revert of a claim's failed change from a key to a role": `minio minio
     staging add-claim slot=a access=rw; staging up-failing-step at=3 then=retry

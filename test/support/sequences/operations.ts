@@ -233,8 +233,11 @@ export const holderOperations = {
   "change-trigger": holderEdit(12, {}, (access) => {
     access.rotations += 1;
   }),
-  "toggle-restart": holderEdit(2, {}, (access) => {
-    access.restartWorkloads = !access.restartWorkloads;
+  /** Sets `restartWorkloads`, with `off` to false, or removes it again. */
+  "toggle-restart": holderEdit(2, { off: oneIn(2, "yes") }, (access, { off }) => {
+    const value = off === undefined;
+    if (access.restartWorkloads === value) delete access.restartWorkloads;
+    else access.restartWorkloads = value;
   }),
   "set-rotation": holderEdit(
     6,

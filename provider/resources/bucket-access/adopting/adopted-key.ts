@@ -2,15 +2,13 @@
 //
 // Pulumi deletes the old key after the state entries that depend on it. So a new key replaces the access, and the delete
 // of the old entry waits for the Pods. `decideRevoke` decides when that delete may finish.
-import { stringAt } from "../../../kubernetes/fields";
-import { secretKind } from "../../../kubernetes/object";
 import type { Observations } from "../../../keys/facts";
 import type { Entry } from "../../../keys/situation";
 import type { RunContext } from "../../../run/context";
 import { identifyAccess } from "../../../run/resource-id";
-import { CosiError, withCode } from "../../../util/errors";
+import { withCode } from "../../../util/errors";
 import { sameValue } from "../../../util/values";
-import type { GrantedAccount, KnownAccount } from "../account";
+import type { KnownAccount } from "../account";
 import { isUsedElsewhere } from "../calls";
 import { adopted } from "./existing-account";
 import type { AccessInputs } from "../inputs";
@@ -44,33 +42,15 @@ export function observeAdoptedKey(
 }
 
 /**
- * Dates the adoption of a key that replaces another. An adopted key has no time of issue, so without this date a revert
- * would take the Pods that never left the first key for holders of the reverted one.
- *
- * The date is recorded only if no running Pod can have the new key from an earlier time: the last update has finished, and
- * has waited for the Pods of its old key. It comes from the API server's clock, with which the starts of Pods are compared.
+ * True if no running Pod can have an adopted key from an earlier time: the last update has finished, and has waited for the
+ * Pods of its old key. Only then can the key be dated. Without that date, a revert would take the Pods that never left the
+ * first key for holders of the reverted one.
  */
-export async function adoptionTime(
-  ctx: RunContext,
-  inputs: AccessInputs,
-  { granted }: KnownAccount,
-): Promise<Pick<GrantedAccount, "__adoptedAt">> {
-  const { replaced, earlierUpdate, secret = replaced?.account.secrets[0] } = ctx.accesses.of(inputs);
+export function isNewToPods(ctx: RunContext, inputs: AccessInputs, { granted }: KnownAccount): boolean {
+  const { replaced, earlierUpdate } = ctx.accesses.of(inputs);
   const old = replaced?.account;
-  if (adopted(inputs) === undefined || old?.waitsForPods !== true) return {};
-  if (secret === undefined || earlierUpdate !== undefined) return {};
-  if (isSameLogin(old.credentials?.login ?? [], loginOf(granted))) return {};
-  try {
-    const client = await ctx.clusters.connect(secret.kubernetes ?? {});
-    const metadata = { namespace: secret.namespace, name: "pulumi-cosi-clock" };
-    const unsaved = await client.create(secretKind, { metadata }, { dryRun: true });
-    const now = stringAt(unsaved, "metadata", "creationTimestamp");
-    return now === null ? {} : { __adoptedAt: now };
-  } catch (error) {
-    if (!(error instanceof CosiError)) throw error;
-    // Without the date, every earlier Pod counts as a holder, which is safe.
-    return {};
-  }
+  if (old?.waitsForPods !== true || earlierUpdate !== undefined) return false;
+  return !isSameLogin(old.credentials?.login ?? [], loginOf(granted));
 }
 
 /** Warns when `waitForPods` is set on a core access. Pods are found through a Secret, and a core access writes none. */

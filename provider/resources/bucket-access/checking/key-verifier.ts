@@ -14,6 +14,7 @@ import { servesExtension } from "../../driver/capabilities";
 import { connect } from "../../driver/driver-reference";
 import { CosiError, withCode, type ErrorCode } from "../../../util/errors";
 import type { CheckedInputs } from "../inputs";
+import { keepsWorking, repeatProbe, revokeSeconds } from "./repeated-probe";
 import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
 import { parseStoreUrl } from "../credentials/secret-data";
 import { storeSetting, type DriverSettings } from "../credentials/store-address";
@@ -49,6 +50,22 @@ export class KeyVerifier {
     return isOn && process.env[overrideVariable] !== "false"
       ? KeyVerifier.of(ctx, access, granted)
       : undefined;
+  }
+
+  /**
+   * Tries a key that a `trigger` has replaced, after its revoke. The bundled drivers read the account back themselves, and
+   * `verifyCredentials` has a stricter check or turns both off.
+   */
+  static async stillWorks(
+    ctx: RunContext,
+    access: CheckedInputs & { readonly granted: GrantedCredentials | null },
+  ): Promise<boolean> {
+    const isDefault = ctx.drivers.current(access.driver).verifyCredentials === undefined;
+    if (!isDefault || servesExtension(ctx, access.driver) || process.env[overrideVariable] === "false")
+      return false;
+    const verifier = KeyVerifier.of(ctx, access, access.granted);
+    if (verifier === undefined) return false;
+    return keepsWorking(ctx, access.logicalName, () => verifier.probe(), verifier.limited(revokeSeconds));
   }
 
   /**
@@ -257,22 +274,12 @@ export class KeyVerifier {
     return Math.min(seconds, this.ctx.drivers.current(this.access.driver).retryBudgetSeconds ?? seconds);
   }
 
-  private async probeWhile(
+  private probeWhile(
     isPending: (result: ProbeResult) => boolean,
     since = Date.now(),
     seconds = propagationSeconds,
   ): Promise<ProbeResult> {
-    let result = await this.probe();
-    for (let delay = 100; isPending(result); delay = Math.min(delay * 2, 2000)) {
-      const remaining = since + this.limited(seconds) * 1000 - Date.now();
-      if (remaining <= 0) break;
-      await sleep(Math.min(delay, remaining));
-      const next = await this.probe();
-      // If a later probe only fails to reach the store, keep the earlier result, which is the store's last real
-      // response.
-      if (next.outcome !== "unreachable" && next.outcome !== "inconclusive") result = next;
-    }
-    return result;
+    return repeatProbe(() => this.probe(), isPending, since + this.limited(seconds) * 1000);
   }
 
   private async probe(send = probeBucket): Promise<ProbeResult> {

@@ -25,6 +25,8 @@ import { select } from "../../../util/select";
 import { containsUnknown, plain, unknownValue } from "../../../util/values";
 import { isOtherDriver } from "../../driver/driver-reference";
 import { accessLifecycle } from "../../model-registry";
+import { contractTerms } from "../../../contracts/registry";
+import { gainedRights } from "../../gained-rights";
 import { identifyAccess } from "../../../run/resource-id";
 
 /** Converts checked inputs or a state entry to the form that `keys/` uses in both modes. */
@@ -56,6 +58,20 @@ export function accountOf(
       ...old,
     })),
     notes: notesIn(access),
+    ...rightsOf(access),
+  };
+}
+
+/** Nothing enforces the parameters of an adopted key, so its rights are unknown. */
+function rightsOf(access: AccessInputs): Pick<Account<WaitingAccount>, "rights"> {
+  if (adopted(access) !== undefined) return {};
+  const isKey = contractTerms(access.driver).object === "bucket";
+  const own = select(access, ["parameters", "policyActions"]);
+  return {
+    rights: {
+      of: (key) => (key as Partial<WaitingAccount>).terms,
+      lackSomeOf: (other) => gainedRights(own, other, { isKey }).length > 0,
+    },
   };
 }
 

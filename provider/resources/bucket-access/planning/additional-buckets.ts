@@ -99,8 +99,8 @@ export function warnOfNewFirstBucket(ctx: RunContext, olds: AccessInputs, news: 
   const text =
     `A key cannot change its first bucket, ${olds.bucketName}, so this update replaces the key. To keep the ` +
     `key, keep ${olds.bucketName} first, and list the others as additional buckets. Otherwise the old key is ` +
-    `revoked without an overlap, and also stops working for ${staying.join(", ")}. Restart its workloads with ` +
-    "restartWorkloads or podAnnotations. For other consumers, declare a second access, move them to it, then remove this one.";
+    `revoked without an overlap, and also stops working for ${staying.join(", ")}. For consumers that the ` +
+    "update does not restart, declare a second access, move them to it, then remove this one.";
   ctx.log.warn("access", olds.logicalName, withCode("FirstBucketChanged", text));
 }
 

@@ -62,7 +62,16 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
   const key = credentials?.key ?? lostKeyOf(outputs);
   const decision = await (key === undefined
     ? revokeByEvidence({ ...observed, hasCredentials: false }, send)
-    : revokeKey(ctx, { ...call, key }, { observed, send, isGone: () => isAccountGone(ctx, outputs) }));
+    : revokeKey(
+        ctx,
+        { ...call, key },
+        {
+          observed,
+          send,
+          isGone: () => isAccountGone(ctx, outputs),
+          stillWorks: () => KeyVerifier.stillWorks(ctx, outputs),
+        },
+      ));
   if (decision.action !== "revoke") {
     // The tokens of a waiting key are revoked with that key. Release 0.5.0 listed a key without its tokens, so nothing
     // would revoke them later.

@@ -5,6 +5,7 @@ import { notesIn, notesOutput } from "../../../keys/key-notes";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
 import { isOfLineage, isUnchecked } from "../../../keys/lineage";
 import {
+  confirmed,
   inheritWaitingKeys,
   updateWaitingKeys,
   type KeyCall,
@@ -25,7 +26,7 @@ import { nameUntracked, waitingKeyOf, warnOfAccess, warnOfEndedRestrictions } fr
 import { maskGranted } from "../granting/granted-secrets";
 import type { AccessInputs } from "../inputs";
 import { isSameLogin, loginOf } from "../credentials/login";
-import { findUntracked, inspectAccount, recordedLineage } from "../checking/observation";
+import { findRevoked, findUntracked, inspectAccount, recordedLineage } from "../checking/observation";
 import { revokeWaitingTokens } from "../granting/renewal";
 import { accountOf, bucketsOf } from "../granting/replacement";
 import type { AccessOutputs, WaitingAccount } from "../state";
@@ -264,6 +265,25 @@ function withList<Outputs extends object>(
     retiredAccounts: parts.map(({ key }) => key),
     __waitingTerms: secretOutput(Object.fromEntries(parts.map(({ key, terms }) => [key.name, terms]))),
   });
+}
+
+/**
+ * Call in a refresh. No update checks a provisional key that is recorded as revoked, but a restored store can have its
+ * account again. It then becomes an ordinary waiting key.
+ */
+export async function withConfirmedKeys(ctx: RunContext, outputs: AccessOutputs): Promise<AccessOutputs> {
+  const { retiredAccounts = [] } = outputs;
+  if (
+    !retiredAccounts.some(({ isProvisional }) => isProvisional) ||
+    storeScope.getStore()?.presence !== "present"
+  )
+    return outputs;
+  const revoked = await findRevoked(ctx, outputs);
+  if (isUnchecked(revoked)) return outputs;
+  return {
+    ...outputs,
+    retiredAccounts: retiredAccounts.map((key) => (revoked.includes(key.accountId) ? key : confirmed(key))),
+  };
 }
 
 /**

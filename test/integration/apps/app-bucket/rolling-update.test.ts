@@ -85,7 +85,7 @@ describe("edits under a Deployment [DATA-015]", function () {
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessMode}", rotation: { waitSeconds: 0 } });`);
     };
-    declare("rw");
+    declare("ro");
     await stack.up();
     const { users } = await contents();
     const app = { name: "app", image: "app" };
@@ -103,7 +103,7 @@ new cosi.AppBucket("ledger", { namespace: "shop", driver, accessMode: "${accessM
     await cluster().client.patchStatus(podKind, metadata, { phase: "Running", containerStatuses });
     const addedUsers = async () => (await contents()).users.length - users.length;
 
-    declare("ro");
+    declare("rw");
     const up = ["up", "--yes", "--skip-preview"];
     assert.match(await stack.fail(up), /OldKeyHeld.*Rollout shop\/ledger/);
     assert.match(await stack.succeed([...up, "--refresh"]), /OldKeyValid.*Rollout shop\/ledger/);

@@ -117,7 +117,9 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
 
   it("rotates under protect, and the new role reads and alters the tables of the old one", async () => {
     writeWithChart(2);
-    assertCode(await stack().up(), "OldKeyInUse", "shop/bare");
+    assert.match(await upFails(), /error: \[OldKeyInUse\].*shop\/bare/);
+    await cluster().client.delete(podKind, { namespace: "shop", name: "bare" });
+    await stack().up();
     const now = await observe();
     assert.equal(now.uid, first.uid);
     assert.notDeepEqual(now.template, first.template);

@@ -13,7 +13,7 @@ describe("docs/hosted-stores.md, with real Pods", function () {
     for (const cleanup of cleanups.splice(0)) await cleanup();
   });
 
-  /** Adds a workload that only `restartWorkloads` restarts, and one that Pulumi rolls out. Their Pods exit slowly. */
+  /** Adds a workload that only the default restart moves, and one that Pulumi rolls out. Their Pods exit slowly. */
   function withWorkloads(program: string): string {
     const body = edited(edited(program, /^import .*/gm, ""), 'namespace: "shop"', "namespace");
     return `${body}

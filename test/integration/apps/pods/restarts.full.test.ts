@@ -133,7 +133,7 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await app.watch(["chart", "release", "annotated", "outside", "db", "agent"]);
     const old = await app.secret();
 
-    const unwired = await reviewOf(program("rotation: { trigger: 2 }"));
+    const unwired = await reviewOf(program("rotation: { trigger: 2 }, restartWorkloads: false"));
     assert.deepEqual(
       unwired.findings
         .flatMap(({ category, object }) => (category === "workload-disrupted" ? object : []))
@@ -154,15 +154,15 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await app.stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
-  it("keep their key on a schedule without restartWorkloads, until they have restarted", async () => {
+  it("keep their key on a schedule with restartWorkloads: false, until they have restarted", async () => {
     const names = ["chart", "release", "outside"];
-    const notDue = withCharts("rotation: { everyDays: 90 }");
+    const notDue = withCharts("restartWorkloads: false, rotation: { everyDays: 90 }");
     await app.up(notDue);
     await apply(manifest("outside"));
     await app.watch(names);
     const old = await app.secret();
 
-    const output = await app.up(withCharts("rotation: { everyDays: 0.00001 }"));
+    const output = await app.up(withCharts("restartWorkloads: false, rotation: { everyDays: 0.00001 }"));
     await app.assertUndisturbed(output);
     for (const name of names)
       assert.match(output, new RegExp(`OldKeyValid.*Deployment ${app.namespace}/${name}`));
@@ -188,7 +188,7 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     await app.watch(["outside"]);
     const old = await app.secret();
 
-    await app.up(appBucket("rotation: { trigger: 2, waitSeconds: 1 }"));
+    await app.up(appBucket("restartWorkloads: false, rotation: { trigger: 2, waitSeconds: 1 }"));
     assert.deepEqual([app.running()[0]?.key, await app.isValid(old)], [old["AWS_ACCESS_KEY_ID"], false]);
     const { code, text } = await status();
     assert.equal(code, 1, text);
@@ -217,7 +217,7 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     );
     await app.watch(["reloaded", "rereading"]);
     const pod = app.running("rereading")[0]?.pod;
-    const output = await app.rollOut(appBucket("rotation: { trigger: 2 }"));
+    const output = await app.rollOut(appBucket("restartWorkloads: false, rotation: { trigger: 2 }"));
     assert.doesNotMatch(output, /OldKeyInUse.*reloaded/);
     assert.equal(app.running("rereading")[0]?.pod, pod);
   });
@@ -245,7 +245,7 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
   });
 
   it("keep a key that an init container has copied, also after their container restarts", async () => {
-    const notDue = appBucket("rotation: { everyDays: 90 }");
+    const notDue = appBucket("restartWorkloads: false, rotation: { everyDays: 90 }");
     await app.up(notDue);
     const old = await app.secret();
     const { AWS_ENDPOINT_URL_S3, AWS_REGION, BUCKET_NAME } = old;
@@ -262,7 +262,9 @@ for (const name of ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]) fs.writeFileS
       }),
     );
     await app.watch(["forge"]);
-    await app.assertUndisturbed(await app.up(appBucket("rotation: { everyDays: 0.00001 }")));
+    await app.assertUndisturbed(
+      await app.up(appBucket("restartWorkloads: false, rotation: { everyDays: 0.00001 }")),
+    );
 
     app.traffic.expectRunning(app.namespace, []);
     const pod = { namespace: app.namespace, name: app.running("forge")[0]?.pod ?? "" };

@@ -168,12 +168,12 @@ new k8s.apps.v1.StatefulSet("db", {
 const job = { spec: { template: template("backup", photos, { pod: { restartPolicy: "Never" } }) } };
 new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: "@daily", suspend: true, jobTemplate: job } });`;
 
-    it("are named in a warning if a CronJob's Job still has the revoked key", async () => {
+    it("are named in an error if a CronJob's Job still has the revoked key", async () => {
       const program = withCronJob("waitSeconds: 30");
       const job = await deployWithJob(program);
       const old = await app.secret();
-      const output = await app.up(program(2));
-      assert.match(output, new RegExp(`OldKeyInUse.*Job ${app.namespace}/backup`));
+      const output = await app.failingUp(program(2));
+      assert.match(output, new RegExp(`error: .OldKeyInUse.*Job ${app.namespace}/backup`));
       assert.doesNotMatch(output, /OldKeyInUse.*\/web/);
       assert.equal(await app.isValid(old), false);
       await app.traffic.settle(app.namespace);

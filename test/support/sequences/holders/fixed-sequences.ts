@@ -11,15 +11,58 @@ function staging(steps: string, updates: string): Case {
 }
 
 const app = "add slot=a app; up";
+const unrestarted = "add slot=a app; toggle-restart of=a off; up";
 
 /** The rows of the rotation table. The invariants allow several results in places, so these name the expected one. */
 export const holderSequences: Readonly<Record<string, Case>> = {
+  "restart a Deployment by default, after a trigger, a narrowing, a schedule and a move": staging(
+    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain; change-trigger of=a; up
+    change-mode slot=a mode=ro; up; wait hours=25; up; change-bucket slot=a bucket=logs; up`,
+    "succeeded 0, succeeded 0, succeeded 0, succeeded 0",
+  ),
+  "restart the Deployments of a database and of its reader by default": staging(
+    `toggle-database; ${app}; start-pods of=database kind=plain; start-pods of=reader kind=sidecar
+    change-trigger of=database; change-trigger of=reader; up`,
+    "succeeded 0",
+  ),
+  "restart by default in the retry of a killed or failed rotation": staging(
+    `${app}; start-pods of=a kind=plain; change-trigger of=a; up-killed after=1
+    change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=retry
+    change-mode slot=a mode=rw; up-failing-step at=1 of=access on=delete then=retry`,
+    "killed 0, succeeded 0, failed 0, succeeded 0, failed 1, succeeded 0",
+  ),
+  "restart by default in the revert of a failed rename, and in the removal of an adoption": staging(
+    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=sidecar; wrap slot=a; up-failing-rollout
+    remove slot=a; up`,
+    "failed 1, succeeded 0, succeeded 0",
+  ),
+  "revoke a narrowed or leaked key under a Job and a stalled restart, and fail once": staging(
+    `${app}; start-pods of=a kind=job; change-mode slot=a mode=ro; up-twice
+    restart-pods; start-pods of=a kind=plain stalls; change-trigger of=a; up-twice`,
+    "failed 0, succeeded 0, failed 0, succeeded 0",
+  ),
+  "keep a scheduled key for a stalled restart and for a Recreate Deployment, and pass": staging(
+    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain stalls; wait hours=25; up; wait hours=13; up; repair-pods; up
+    start-pods of=a kind=recreate; wait hours=25; up; change-trigger of=a; up`,
+    "succeeded 1, succeeded 1, succeeded 0, succeeded 1, succeeded 0",
+  ),
+  "neither restart nor fail for a key that waits from before the default": staging(
+    `${unrestarted}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up; toggle-restart of=a off; up; wait hours=13; up`,
+    "succeeded 1, succeeded 1, succeeded 1",
+  ),
+  "let a Job finish with a narrowed key during an overlap": staging(
+    `${app}; start-pods of=a kind=job; set-rotation of=a overlap=24; change-mode slot=a mode=ro; up; wait hours=25; up`,
+    "succeeded 1, succeeded 0",
+  ),
   "wait for a rollout, and for the Pods of a removed access": staging(
     `${app}; start-pods of=a kind=annotated; change-mode slot=a mode=ro; up; remove slot=a; up`,
     "succeeded 0, succeeded 0",
   ),
   "keep the key of a failed update whose revert finds that one of two containers has restarted with it":
-    staging(`${app}; start-pods of=a kind=sidecar; wrap slot=a; up-failing-rollout`, "failed 1, failed 1"),
+    staging(
+      `${unrestarted}; start-pods of=a kind=sidecar; wrap slot=a; up-failing-rollout`,
+      "failed 1, failed 1",
+    ),
   "keep no key for a Pod that reads only the bucket's name, but wait for it in a removal": staging(
     `${app}; start-pods of=a kind=keyless stalls; change-mode slot=a mode=ro; up; restart-pods; change-trigger of=a; up
     remove slot=a; up`,
@@ -34,7 +77,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 0",
   ),
   "keep both keys of a Pod in which one of two containers has restarted": staging(
-    `${app}; start-pods of=a kind=sidecar; change-mode slot=a mode=ro; up; change-mode slot=a mode=wo; up
+    `${unrestarted}; start-pods of=a kind=sidecar; change-mode slot=a mode=ro; up; change-mode slot=a mode=wo; up
     restart-pods; up`,
     "succeeded 1, succeeded 2, succeeded 0",
   ),
@@ -43,7 +86,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "failed 1, succeeded 0",
   ),
   "wait for the Pods of a renamed access that is destroyed after a failed rotation": staging(
-    `add slot=a unprotected app bucket=logs delete=emptying; up; start-pods of=a kind=plain; rename slot=a alias; up
+    `add slot=a unprotected app bucket=logs delete=emptying; toggle-restart of=a off; up; start-pods of=a kind=plain; rename slot=a alias; up
     up-replace slot=a skip-preview; start-pods of=a kind=annotated stalls; change-trigger of=a; up-failing-rollout`,
     "succeeded 0, succeeded 1, failed 2, failed 1",
   ),
@@ -53,7 +96,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "failed 1, succeeded 0",
   ),
   "keep a key for Pods that still name the Secret of an earlier update": staging(
-    `${app}; start-pods of=a kind=job; toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
+    `${unrestarted}; start-pods of=a kind=job; toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
     "succeeded 0, succeeded 1",
   ),
   "wait for Pods that still name the Secret of an earlier update when their access is removed": staging(
@@ -61,7 +104,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 0, succeeded 0",
   ),
   "keep a key for the Pods of a Secret that an earlier update released": staging(
-    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain
+    `add slot=a app; toggle-restart of=a off; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain
     toggle-adopted-secret slot=a; up; change-mode slot=a mode=ro; up`,
     "succeeded 0, succeeded 1",
   ),
@@ -71,17 +114,17 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 0, succeeded 0",
   ),
   "blame no Pod for a waiting key that it never had, in the retry of a second change of rights": staging(
-    `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up; restart-pods
+    `${unrestarted}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up; restart-pods
     change-mode slot=a mode=wo; up-failing-rollout retry`,
     "succeeded 1, failed 2, succeeded 1",
   ),
   "keep a key in the retry of a rotation, for a Pod that started before the Secret was written": staging(
-    `${app}; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=edit; start-pods of=a kind=job
+    `${unrestarted}; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=edit; start-pods of=a kind=job
     up; restart-pods; up`,
     "failed 0, succeeded 1, succeeded 0",
   ),
   "keep a held key when a failed move is reverted": staging(
-    `declare-drivers; ${app}; start-pods of=a kind=plain; change-driver slot=a to=next copy; up-without-store store=second`,
+    `declare-drivers; ${unrestarted}; start-pods of=a kind=plain; change-driver slot=a to=next copy; up-without-store store=second`,
     "failed 0, succeeded 1",
   ),
   "keep a held key when a failed rotation and a failed move are reverted during an overlap": staging(
@@ -111,7 +154,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 0, succeeded 0, succeeded 0",
   ),
   "name the holders in the retry of a rotation that failed before it wrote the Secret": staging(
-    `${app}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=retry`,
+    `${unrestarted}; start-pods of=a kind=plain; change-mode slot=a mode=ro; up-failing-step at=1 of=secret then=retry`,
     "failed 0, succeeded 1",
   ),
   "announce the gap of a claim's access that was renamed": staging(
@@ -120,17 +163,17 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 0, succeeded 0",
   ),
   "fail while a rollout stalls, and finish once it moves": staging(
-    `${app}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
+    `${unrestarted}; start-pods of=a kind=reloader stalls; change-trigger of=a; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",
   ),
   "keep the key for a Pod that is older than an edit of its shared Secret": staging(
-    `add slot=a app; toggle-adopted-secret slot=a absent; up; start-pods of=a kind=plain
+    `add slot=a app; toggle-restart of=a off; toggle-adopted-secret slot=a absent; up; start-pods of=a kind=plain
     admin-edit-secret slot=a writes=key; up refresh; remove slot=a; up
     admin-edit-secret slot=a writes=key; restart-pods; remove slot=a; up`,
     "succeeded 0, failed 0, succeeded 0, succeeded 0",
   ),
   "keep the key in an adopted Secret whose removal fails under a Pod, until the team has moved it": staging(
-    `add slot=a app; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain; remove slot=a; up
+    `add slot=a app; toggle-restart of=a off; toggle-adopted-secret slot=a; up; start-pods of=a kind=plain; remove slot=a; up
     admin-edit-secret slot=a writes=key; restart-pods; remove slot=a; up`,
     "failed 0, succeeded 0, succeeded 0",
   ),
@@ -144,17 +187,17 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 1, failed 1, succeeded 0",
   ),
   "keep a scheduled key until its holder restarts": staging(
-    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain
+    `add slot=a app; toggle-restart of=a off; set-rotation of=a days=1; up; start-pods of=a kind=plain
     wait hours=25; up; wait hours=13; up; restart-pods; up`,
     "succeeded 1, succeeded 1, succeeded 0",
   ),
   "revoke a waiting key in the next rotation, if its holder has restarted since": staging(
-    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain
+    `add slot=a app; toggle-restart of=a off; set-rotation of=a days=1; up; start-pods of=a kind=plain
     wait hours=25; up; restart-pods; wait hours=25; up; wait hours=25; up`,
     "succeeded 1, succeeded 1, succeeded 1",
   ),
   "revoke every waiting key after a new trigger": staging(
-    `${app}; start-pods of=a kind=job; change-mode slot=a mode=ro; up
+    `${unrestarted}; start-pods of=a kind=job; change-mode slot=a mode=ro; up
     start-pods of=a kind=slow-reloader; change-trigger of=a; up`,
     "succeeded 1, succeeded 0",
   ),
@@ -169,7 +212,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "succeeded 1, failed 1, succeeded 1, succeeded 0",
   ),
   "follow whenInUse, and end a waiting key with overlapHours: 0": staging(
-    `${app}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-trigger of=a; up
+    `${unrestarted}; start-pods of=a kind=plain; set-rotation of=a in-use=keep; change-trigger of=a; up
     set-rotation of=a in-use=keep overlap=0; up
     restart-pods; set-rotation of=a in-use=revoke; change-mode slot=a mode=ro; up`,
     "succeeded 1, succeeded 0, succeeded 0",
@@ -194,12 +237,12 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "failed 1, succeeded 1, succeeded 0",
   ),
   "keep the login of a database's reader until its own Pods have moved": staging(
-    `toggle-database; set-rotation of=reader days=1; ${app}; start-pods of=reader kind=plain
+    `toggle-database; toggle-restart of=reader off; set-rotation of=reader days=1; ${app}; start-pods of=reader kind=plain
     wait hours=25; change-trigger of=database; up; restart-pods; up`,
     "succeeded 1, succeeded 0",
   ),
   "tell a bucket's keys from those of a database of the same name": staging(
-    `toggle-database; set-rotation of=database days=1; ${app}; start-pods of=a kind=plain
+    `toggle-database; toggle-restart of=database off; set-rotation of=database days=1; ${app}; start-pods of=a kind=plain
     start-pods of=database kind=plain; wait hours=25; change-trigger of=a; up; toggle-database; up`,
     "succeeded 1, succeeded 0",
   ),
@@ -208,7 +251,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     start-pods of=a kind=job; change-mode slot=a mode=rw; up`,
     "killed 0, succeeded 0, succeeded 1",
   ),
-  "keep a routine key while restartWorkloads has left a workload down": staging(
+  "keep a key while restartWorkloads has left a workload down": staging(
     `add slot=a app; toggle-restart of=a; up; start-pods of=a kind=recreate; stall-pods
     change-mode slot=a mode=ro; up-once; up-once; repair-pods; up`,
     "failed 1, failed 1, succeeded 0",

@@ -10,6 +10,7 @@ import {
   type Place,
   type Program,
 } from "../model/program";
+import { covers, rightsOf } from "../model/rights";
 import {
   addressOf,
   isFullUpdate,
@@ -34,6 +35,7 @@ export interface KeyRecord {
   /** The start of the last run that added it to the waiting keys. */
   listedAt?: number;
   triggerChanged?: boolean;
+  rightsLost?: boolean;
   bucketChanged?: boolean;
   accessRemoved?: boolean;
   shortestOverlapHours?: number;
@@ -45,7 +47,7 @@ export interface KeyEvents {
   readonly startedAt: number;
   readonly holdersBefore: readonly Holder[];
   readonly holdersAfter: readonly Holder[];
-  /** The applications that `restartWorkloads` has restarted in this run, and that were available before it. */
+  /** The applications that the package has restarted in this run, and that were available before it. */
   readonly restarted: readonly { readonly name: string; readonly isAvailable: boolean }[];
   readonly hasUnfinishedRollout: boolean;
   readonly ended: readonly (OldKey & Ending)[];
@@ -166,6 +168,7 @@ export class KeyHistory {
       return;
     }
     record.triggerChanged ||= access.rotations > 0 && grantedTo.rotations !== access.rotations;
+    record.rightsLost ||= !covers(rightsOf(access), rightsOf(grantedTo));
     // An absent input does not end the overlap of a key that already waits.
     const { shortestOverlapHours: shortest = Infinity } = record;
     const isWaiting = isListed(stack.state) && !stack.hasImported;

@@ -7,6 +7,7 @@ import { namesWithGap } from "./gaps";
 import { knownFaults } from "./known-faults";
 import { mayUse } from "./ownership";
 import { accessAt, bucketIn, type RotationSpec } from "./program";
+import { covers, rightsOf } from "./rights";
 import {
   isConclusive,
   isFullUpdate,
@@ -150,16 +151,33 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
     return "during its overlap";
   if (holders.length === 0) return undefined;
   if (run.command.failsPodLists) return "although its Pods could not be listed";
-  if (leaving.length > 0) return `while ${names(leaving)} could still move`;
+  const restarts = restartsOf(run, key);
+  const isOverdue = restarts === "byDefault" && at >= startedAt + waitSeconds * 1000;
+  const awaited = leaving.filter(({ kind }) => kind === "annotated" || !isOverdue);
+  if (awaited.length > 0) return `while ${names(awaited)} could still move`;
+  // A key keeps the cause that an earlier program gave it.
+  const mayBeNarrowed = key.rightsLost === true && isApp(run, key);
+  const isUrgent = key.triggerChanged === true || mayBeNarrowed;
   const mayRevoke =
-    key.bucketChanged === true || (whenInUse === undefined ? key.triggerChanged : whenInUse === "revoke");
+    key.bucketChanged === true || (whenInUse === undefined ? isUrgent : whenInUse === "revoke");
   if (!mayRevoke) return `under ${names(holders)}, although nothing asked for that`;
   if (key.isInSecret) return "before its Secret had the new key";
-  const rolled = holders.filter((holder) => isRolledByUpdate(run, key, holder));
+  const rolled = holders.filter(
+    (holder) => isRolledByUpdate(run, key, holder) && !(isOverdue && holder.kind !== "annotated"),
+  );
   if (rolled.length > 0) return `before the update had rolled out ${names(rolled)}`;
   // The API server rounds the time of the Secret's write down.
   if (at + 1000 < key.lastPublished + Math.min(catchUpSeconds, waitSeconds) * 1000)
     return `before ${names(holders)} had time to catch up`;
+  const isJustReplaced = key.lastPublished >= startedAt && run.stack.inForce.length === 1;
+  if (
+    isFullUpdate(run) &&
+    isJustReplaced &&
+    restarts !== "never" &&
+    mustEnd(run, key) &&
+    !run.stack.hasImported
+  )
+    return `under ${names(holders)}, and the update passed`;
   return run.result.status === "killed" ? undefined : objectionToSilence(run, holders);
 }
 
@@ -168,6 +186,7 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   const holding = (holders: readonly Holder[]) =>
     holders.filter(({ login, kind }) => login === key.login && kind !== "keyless");
   const staying = holding(events.holdersAfter).filter(({ isLeaving }) => !isLeaving);
+  const restarts = restartsOf(run, key);
   const isJustReplaced = key.lastPublished >= events.startedAt && run.stack.inForce.length === 1;
   // An imported state can have an earlier secret of its current account, which is no waiting key.
   if (run.stack.hasImported && !waitingAccounts(run.stateAfter).includes(accountOf(key.login)))
@@ -183,9 +202,9 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   const wasInSecret = key.lastPublished >= events.startedAt;
   if (overlapHours === 0 && !wasInSecret && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
     return "despite overlapHours: 0";
-  const isLeaked = (accessAt(run.stack.program, key.place)?.rotations ?? 0) > key.grantedTo.rotations;
+  const isLeaked = isTriggered(run, key) || (isJustReplaced && mustEnd(run, key));
   // A known limit: a waiting key is checked before the update can start or repair a rollout.
-  const { restartWorkloads = false } = accessAt(run.stack.program, key.place) ?? {};
+  const restartWorkloads = restarts !== "never";
   const isUnfinished = run.stack.state.some(({ isComplete }) => !isComplete);
   const awaitsRollout = holding(events.holdersBefore).some(({ kind, isLeaving }) =>
     isLeaving
@@ -197,14 +216,22 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   if (run.command.failsPodLists) return undefined;
   const holders = holding([...events.holdersBefore, ...events.holdersAfter]);
   if (holders.length === 0) {
-    // No Pod shows which key it has read, so one with the team's key from an adopted Secret counts as a holder.
+    // No Pod shows which key it has read, so one with the team's key from an adopted Secret, or with a revoked one, can count as a holder.
     const lookAlike = events.holdersBefore.filter(
-      ({ login, kind }) => isForeign(accountOf(login)) && kind !== "keyless",
+      ({ login, kind }) =>
+        (isForeign(accountOf(login)) || !events.validBefore.includes(accountOf(login))) && kind !== "keyless",
     );
     const isNamed = lookAlike.some((holder) => objectionToSilence(run, [holder]) === undefined);
     return isNamed ? undefined : "although no Pod held it";
   }
-  if (isJustReplaced && holders.every((holder) => isRolledByUpdate(run, key, holder)))
+  // A restart that the program has not asked for may be unfinished, and leaves out a workload that it would interrupt.
+  const mayStay = ({ kind, application }: Holder) =>
+    restarts === "byDefault" &&
+    kind !== "annotated" &&
+    ((kind === "recreate" && !isLeaked) ||
+      holding(events.holdersAfter).some((one) => one.application === application && one.isLeaving) ||
+      rotationOf(run, key).waitSeconds === 0);
+  if (isJustReplaced && holders.every((holder) => isRolledByUpdate(run, key, holder) && !mayStay(holder)))
     return `although the update rolls out ${names(holders)}`;
   return objectionToSilence(run, staying);
 }
@@ -234,6 +261,15 @@ export function mayFailForHolders({ keys, command, stateAfter, result: { output 
   );
 }
 
+/** True if the run may fail once, because its error names Pods that have no valid key of the stack. */
+export function hasCutOffHolders({ keys, result: { output } }: Run): boolean {
+  if (keys === undefined) return false;
+  const holders = [...keys.ended.flatMap((key) => key.holders), ...keys.holdersAfter].filter(
+    ({ login }) => isForeign(accountOf(login)) || !keys.validAccounts.includes(accountOf(login)),
+  );
+  return holders.some(({ application }) => new RegExp(`error: .*${application}`).test(output));
+}
+
 /** True if the run reverts a failed update, and the holder's Secret again has the key from before that update. */
 function isRestoredFor({ reverts, after }: Run, { secret, login }: Holder): boolean {
   const [earlier, now] = [reverts?.before, after].map(
@@ -246,20 +282,47 @@ function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
   return accessAt(stack.program, place)?.rotation ?? {};
 }
 
-function isRolledByUpdate(
-  { stack: { program, inForce }, stateAfter }: Run,
-  { place, grantedTo }: OldKey,
-  holder: Holder,
-): boolean {
+function isApp({ stack }: Run, { place }: OldKey): boolean {
+  return typeof place === "string" || bucketIn(stack.program, place.slot)?.isApp === true;
+}
+
+function restartsOf(run: Run, key: OldKey): "always" | "byDefault" | "never" {
+  const { restartWorkloads } = accessAt(run.stack.program, key.place) ?? {};
+  if (!isApp(run, key) || restartWorkloads === false) return "never";
+  return restartWorkloads === true ? "always" : "byDefault";
+}
+
+function isTriggered({ stack }: Run, { place, grantedTo }: OldKey): boolean {
+  return (accessAt(stack.program, place)?.rotations ?? 0) > grantedTo.rotations;
+}
+
+/** True if the program gives a reason to end the key whatever its Pods do. */
+function mustEnd(run: Run, key: OldKey): boolean {
+  const access = accessAt(run.stack.program, key.place) ?? key.grantedTo;
+  const isKnown = (access.pastedKey ?? key.grantedTo.pastedKey) === undefined && !access.hasClass;
+  const isNarrowed =
+    isKnown && restartsOf(run, key) !== "never" && !covers(rightsOf(access), rightsOf(key.grantedTo));
+  return isTriggered(run, key) || isNarrowed;
+}
+
+function isRolledByUpdate(run: Run, key: OldKey, holder: Holder): boolean {
+  const {
+    stack: { program, inForce },
+    stateAfter,
+  } = run;
+  const { place, grantedTo } = key;
   const { kind } = holder;
-  const isApp = typeof place === "string" || bucketIn(program, place.slot)?.isApp === true;
-  // Setting the input restarts nothing, so it must have been set when the Secret changed.
+  // Changing the input restarts nothing, so it must have allowed the restart when the Secret changed.
   const restarts = [grantedTo, ...[program, ...inForce].map((each) => accessAt(each, place))].every(
-    (access) => access?.restartWorkloads,
+    (access) => access !== undefined && access.restartWorkloads !== false,
   );
+  // Without the input, only the update that replaces a key restarts its Pods.
+  const isRestarted =
+    restarts && (restartsOf(run, key) === "always" || key.lastPublished >= (run.keys?.startedAt ?? 0));
   // A restart cannot give the new key to a workload that names a former Secret.
   return (
-    kind === "annotated" || (isApp && restarts && kind !== "job" && !usesFormerSecret(holder, stateAfter))
+    kind === "annotated" ||
+    (isApp(run, key) && isRestarted && kind !== "job" && !usesFormerSecret(holder, stateAfter))
   );
 }
 

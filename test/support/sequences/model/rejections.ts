@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import { ownerOf } from "../../../../provider/contracts/metadata";
 import { recordedOwner } from "../stores/test-store";
 import { releasesHeldSecret } from "./adopted-secrets";
-import { mayFailForHolders } from "./held-keys";
+import { hasCutOffHolders, mayFailForHolders } from "./held-keys";
 import {
   accessesOf,
   continues,
@@ -102,6 +102,8 @@ const reasons: Readonly<Record<string, Reason>> = {
     error: /\[(OldKeyHeld|RevertedKeyInUse)\]/,
     applies: mayFailForHolders,
   },
+
+  "a key was revoked under Pods": { error: /\[OldKeyInUse\]/, applies: hasCutOffHolders },
 
   "a restarted workload is not available": {
     error: /\[WorkloadUnavailable\]/,

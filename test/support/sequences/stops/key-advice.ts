@@ -46,6 +46,11 @@ export const keyAdvice: readonly Advice[] = [
     says: /Fix their rollout or let it finish|Fix the workload, then run/,
     follow: (user) => changeWorkloads(user, repair),
   },
+  { says: /Restart them to give them the new key/, follow: (user) => changeWorkloads(user, restart) },
+  {
+    says: /did not become available after their restart: .*\. Fix them/,
+    follow: (user) => changeWorkloads(user, repair),
+  },
   { says: /Restart them or let them finish/, follow: (user) => changeWorkloads(user, restart) },
   {
     says: /copy the data of Secret ([\w-]+)\/([\w-]+)(-before-adoption) into it, restart them and repeat/,

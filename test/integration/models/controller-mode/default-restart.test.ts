@@ -1,0 +1,134 @@
+import assert from "node:assert/strict";
+import { mock } from "node:test";
+import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { secretKind } from "../../../../provider/kubernetes/object";
+import { bucketAccessClassKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
+import { s3Client } from "../../../../tools/local/stores/clients";
+import { assertCode } from "../../../support/errors";
+import { FakeDeployment } from "../../../support/kubernetes/fake-deployment";
+import { nextSecond } from "../../../support/kubernetes/fake-pods";
+import {
+  startControllerEnvironment,
+  type ControllerEnvironment,
+} from "../../../support/models/controller-mode/environment";
+import type { Executor, StackExecutor } from "../../../support/sequences/executors/executor";
+import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
+import { keyInSecret } from "../../../support/stores/probes";
+import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
+
+type Variables = Readonly<Record<string, string>>;
+
+describe("a rotation without any set-up in controller mode, with a stand-in controller [DATA-015]", function () {
+  const stops: (() => Promise<void>)[] = [];
+  let env: ControllerEnvironment, executor: Executor, stack: StackExecutor, web: FakeDeployment;
+  let namespace: string;
+  let count = 0;
+
+  before(async function () {
+    env = await skipIfUnavailable(this, "minio", startControllerEnvironment({ storeName: "minio" }));
+    stops.unshift(() => env.stop());
+    executor = await simulatedExecutor();
+    stops.unshift(() => executor.stop());
+  });
+  beforeEach(async () => {
+    namespace = `team-${++count}`;
+    await env.cluster.createNamespace(namespace);
+    const serviceAccountKind = { apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts" };
+    await env.client.create(serviceAccountKind, { metadata: { namespace, name: "default" } });
+    await env.client.create(bucketAccessClassKind, {
+      metadata: { name: namespace },
+      driverName: env.driverName,
+      authenticationType: "Key",
+    });
+    stack = await executor.createStack(namespace);
+  });
+  afterEach(async () => {
+    mock.restoreAll();
+    await web.remove();
+  });
+  after(async () => {
+    for (const stop of stops) await stop();
+  });
+
+  async function up(expected: "succeeded" | "failed", args: object): Promise<string> {
+    const program = [{ type: "AppBucket", name: "photos", args: { namespace, ...args } }];
+    const { status, output } = await stack.run({
+      command: "up",
+      program,
+      variables: env.cluster.variables,
+      skipPreview: true,
+    });
+    assert.equal(status, expected, output);
+    return output;
+  }
+  const claim = (rotation: object, more = {}) => ({
+    bucketClassName: "safe",
+    bucketAccessClassName: namespace,
+    rotation: { waitSeconds: 2, ...rotation },
+    ...more,
+  });
+  const secret = async () => decoded(secretFormat, await env.cluster.get(secretKind, "photos", namespace));
+  function works(variables: Variables): Promise<boolean> {
+    const key = keyInSecret(variables);
+    return s3Client(key)
+      .listObjectsV2({ Bucket: key.bucket })
+      .then(Boolean, (error: unknown) => {
+        assert.match(String(error), /InvalidAccessKeyId/);
+        return false;
+      });
+  }
+  async function deploy(args: object): Promise<Variables> {
+    await up("succeeded", args);
+    web = await FakeDeployment.start(env.client, { namespace, name: "web", secret: "photos" });
+    await nextSecond();
+    return secret();
+  }
+
+  it("restarts a Deployment after a trigger, a schedule and another class", async () => {
+    await deploy(claim({}));
+    for (const args of [
+      claim({ trigger: 1 }),
+      claim({ trigger: 1, everyDays: 0.000_001 }),
+      claim({ trigger: 1 }, { bucketAccessClassName: "keys" }),
+    ]) {
+      const old = web.variables;
+      await up("succeeded", args);
+      assert.deepEqual([await works(old), await works(web.variables)], [false, true]);
+    }
+  });
+
+  it("keeps a scheduled key for a stuck rollout, but fails once and revokes it if the class has lost rights", async () => {
+    const old = await deploy(claim({}));
+    web.stalls = true;
+    const due = claim({ everyDays: 0.000_001 });
+    assertCode(await up("succeeded", due), "OldKeyValid", `Deployment ${namespace}/web`);
+    assert.equal(await works(old), true);
+    await web.recover();
+    await up("succeeded", claim({}));
+    assert.equal(await works(old), false);
+
+    const wide = web.variables;
+    web.stalls = true;
+    await nextSecond();
+    await env.client.patch(bucketAccessClassKind, { name: namespace }, { parameters: { accessMode: "ro" } });
+    assert.match(await up("failed", due), /error: \[OldKeyInUse\].*\/web/);
+    assert.deepEqual([await works(wide), await works(await secret())], [false, true]);
+    await up("succeeded", claim({}));
+  });
+
+  it("restarts a Deployment for the key of a replaced ObjectBucketClaim", async () => {
+    const claimed = (bucketName: string) => ({ storageClassName: "gold", bucketName, protectData: false });
+    const old = await deploy(claimed(`${namespace}-first`));
+    await up("succeeded", claimed(`${namespace}-second`));
+    assert.deepEqual([await works(old), await works(web.variables)], [false, true]);
+  });
+
+  it("fails once if the controller's driver has not revoked the key of a trigger", async () => {
+    const old = await deploy(claim({}));
+    mock.method(env.driver.client, "revoke", () => Promise.resolve());
+    const leak = claim({ trigger: 1 }, { timeoutSeconds: 5 });
+    assert.match(await up("failed", leak), /error: \[KeyStillValid\]/);
+    assert.deepEqual([await works(old), await works(web.variables)], [true, true]);
+    await up("succeeded", leak);
+  });
+});
