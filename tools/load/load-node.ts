@@ -22,9 +22,9 @@ export interface LoadNode extends LocalNode {
 export async function startLoadNode(
   plane: LocalControlPlane,
   store: LocalStore,
-  otherStores: readonly LocalStore[] = [],
+  otherStores: readonly Pick<LocalStore, "endpoint">[] = [],
 ): Promise<LoadNode> {
-  const portOf = ({ endpoint }: LocalStore) => Number(new URL(endpoint).port);
+  const portOf = ({ endpoint }: Pick<LocalStore, "endpoint">) => Number(new URL(endpoint).port);
   const storePort = portOf(store);
   const traffic = await Traffic.start();
   let node: LocalNode | undefined;

@@ -12,7 +12,9 @@ export interface PodCluster {
 }
 
 /** Starts the cluster before the tests of a suite, or skips them. @returns a function that returns it. */
-export function usePodCluster(otherStores: () => LocalStore[] = () => []): () => PodCluster {
+export function usePodCluster(
+  otherStores: () => Pick<LocalStore, "endpoint">[] = () => [],
+): () => PodCluster {
   const cleanups: (() => unknown)[] = [];
   let cluster: PodCluster;
   before(async function () {
