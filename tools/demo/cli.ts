@@ -56,6 +56,23 @@ export class Cli {
     if (!this.verbose) console.log(table.trimEnd().replaceAll(/\n+/g, "\n").replaceAll(/^/gm, "  "));
   }
 
+  /** Runs `pulumi preview` and prints its error. @throws Error unless it stops to protect data. */
+  async expectProtection(stack: Stack): Promise<void> {
+    const error = await step(
+      "pulumi preview",
+      async ({ detail }) => {
+        const args = ["preview", "--non-interactive", "--suppress-progress"];
+        const { code, text } = await this.#run(stack, stack.environment.pulumi, args);
+        const found = /\[DataProtected\] .+/.exec(text)?.[0];
+        if (code === 0 || found === undefined) throw new Error("The preview did not stop the rename.");
+        detail("stopped");
+        return found;
+      },
+      { writes: this.verbose },
+    );
+    if (!this.verbose) console.log(`  ${error.replaceAll(". ", ".\n    ")}`);
+  }
+
   /** Runs `review` and prints its findings of data loss. @throws Error unless it fails because of them. */
   async expectDataLoss(stack: Stack): Promise<void> {
     const args = ["review", "--fail-on", "data-loss"];

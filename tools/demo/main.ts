@@ -147,9 +147,10 @@ async function showAppBucket(
   await check("the old key is revoked", () => first.expectRevoked(objectKey));
   await cli.showStatus(stack);
 
-  headline('Stop data loss in review: rename "photos" to "pictures"');
+  headline('Stop data loss: rename "photos" to "pictures"');
   edit({ name: "pictures" });
-  await cli.expectDataLoss(stack);
+  // Only a workload shows the preview that the new bucket takes the place of the old one.
+  await (inputs.deployment ? cli.expectProtection(stack) : cli.expectDataLoss(stack));
   console.log("After the rename is reverted:");
   edit({ name: "photos" });
   await cli.pulumi(stack, "preview");

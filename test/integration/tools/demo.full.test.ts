@@ -85,6 +85,7 @@ describe("npm run demo", function () {
     assert.equal(text.match(/✓ reads it: "hello"/g)?.length, 2);
     assert.match(text, /Deployment web updated\n.*BucketAccess photos deleted original/);
     assert.match(text, /✓ cannot write to another bucket: AccessDenied/);
+    assert.match(text, /\[DataProtected\] Deployment web would move from the bucket photos-/);
     assert.match(text, /23 unchanged/);
     assert.match(text, /✓ COSI objects in the cluster: none/);
     assert.match(text, /✓ new buckets in the store: none/);

@@ -12,6 +12,7 @@ import { tools } from "../../../../tools/toolchain/tools";
 import { Page } from "../../../support/docs/page";
 import { runProgram } from "../../../support/packaging/installed-package";
 import { withoutNpmSettings } from "../../../support/packaging/package-manager";
+import { assertCode } from "../../../support/errors";
 import { npm12Shell, pinnedKubernetes, withoutProjectBins } from "../../../support/packaging/shell";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
@@ -23,7 +24,7 @@ const imageOf = (program: string) => `docker.io/${/image: "(.*?)"/.exec(program)
 /** The lines of an output without what differs between runs: generated names, times and the widths of columns. */
 const linesOf = (text: string) =>
   text
-    .replace(/\b(photos|pictures)-\w+/g, "$1-ID")
+    .replace(/\bphotos-\w+/g, "photos-ID")
     .replace(/with the key \S+/g, "with the key ID")
     .replace(/\d+m +\d{4}-\d\d-\d\d/g, "AGE DATE")
     .replace(/ +/g, " ")
@@ -115,9 +116,9 @@ describe("docs/getting-started.md, on an empty cluster", function () {
     return run(`kubectl exec --namespace shop deployment/web -- sh -c '${script}' || true`);
   }
 
-  it("deploys a store and a Pod that writes to it, rotates the key, fails a review and shows the status", async () => {
-    const [create, configure, deploy, firstLog, rotate, secondLog, review, status, destroy, ...untested] =
-      page.blocks("sh");
+  it("deploys a store and a Pod that writes to it, rotates the key, stops a rename, fails a review and shows the status", async () => {
+    const [create, configure, deploy, firstLog, rotate, secondLog, ...later] = page.blocks("sh");
+    const [preview, review, status, destroy, ...untested] = later;
     assert.deepEqual(untested, []);
     const write = (file: string, text: string) => {
       fs.writeFileSync(path.join(cwd, file), text);
@@ -147,6 +148,10 @@ describe("docs/getting-started.md, on an empty cluster", function () {
 
     const [, from = "", to = ""] = /rename `(.*?)` to `(.*?)`/.exec(page.text) ?? [];
     write("index.ts", application.replace(from, to));
+    const stop = await run(`! ${preview}`);
+    assertCode(stop, "DataProtected", 'add aliases: [{ name: "photos" }]');
+    const [, rule = ""] = /Add `(.*?)` to `settings`/.exec(page.text) ?? [];
+    write("index.ts", application.replace("settings: {", `settings: { ${rule},`));
     outputs.push(await run(review, 1));
     write("index.ts", application);
     outputs.push(await runInTerminal(status), await run(destroy));
