@@ -4,6 +4,7 @@ import * as path from "node:path";
 import { status } from "@grpc/grpc-js";
 import { sleep } from "../../../provider/driver/call/retry";
 import { answers } from "../../support/cosi-v1alpha1";
+import { runPrintedCommand } from "../../support/leave-data";
 import { diagnostics } from "../../support/programs/output";
 import { quickProgram } from "../../support/programs/program";
 import { assertCode } from "../../support/errors";
@@ -159,6 +160,7 @@ ${rest}
       assert.match(planned, fate);
     }
     stack.write(all("2", "kept"));
+    await runPrintedCommand(stack, await stack.fail(["preview"]));
     assert.match(
       await stack.succeed(["preview", "--diff"]),
       /onDelete +: "keeps the bucket and its data \(deletionPolicy Retain\)"/,

@@ -3,6 +3,7 @@ import { status } from "@grpc/grpc-js";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { Cluster } from "../../support/kubernetes/cluster";
+import { leaveData } from "../../support/leave-data";
 import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 
@@ -61,6 +62,9 @@ describe("claims whose outputs annotate ServiceAccounts", function () {
     );
     await stack.up(claims({ guard: {}, bucket: {} }));
     deployed = await accounts();
+    const [guard, bucket] = deployed;
+    await leaveData(stack, guard?.bucket ?? "", "guard");
+    await leaveData(stack, bucket?.bucket ?? "", "bucket");
   });
   after(async () => {
     await stack.remove();

@@ -103,7 +103,9 @@ describe("moving an application to another store [DATA-015]", function () {
       const versioned = { ...args, settings: { versioning: true } };
       const key = await deploy([driver(minio), ...appBucket("minio", versioned)]);
       const bucket = await minio.view(key.bucket);
-      const output = await failingUp([driver(minio), driver(garage), ...appBucket("garage", versioned)]);
+      const output = await failingUp([driver(minio), driver(garage), ...appBucket("garage", versioned)], {
+        leaveData: { [key.bucket]: "photos" },
+      });
       assertCode(output, "UnsupportedFeature", "versioning");
       assert.deepEqual(
         [await currentKey(), await minio.view(key.bucket), await garage.buckets()],

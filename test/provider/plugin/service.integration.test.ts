@@ -102,10 +102,16 @@ describe("the plugin's provider protocol", () => {
     );
   });
 
+  /** Starts a plugin for a stack whose `cosi:leaveData` has this move. */
+  const startLeaving = (old: PluginResource, successor: string): Promise<PluginProcess> => {
+    const leaveData = JSON.stringify({ [String(old.outputs["bucketId"])]: successor });
+    return PluginProcess.start(engine, undefined, { PULUMI_CONFIG: JSON.stringify({ leaveData }) });
+  };
+
   it("keeps the old bucket when one update sets Retain and replaces it", async () => {
     const olds = await makeBucket({ protectData: false, parameters: { tier: "1" } });
     // The update runs in a new process, which does not know the bucket from its create.
-    const next = await PluginProcess.start(engine);
+    const next = await startLeaving(olds, "photos");
     try {
       const { outputs } = await makeDriver();
       const news = { driver: outputs["reference"], deletionPolicy: "Retain", parameters: { tier: "2" } };
@@ -119,7 +125,7 @@ describe("the plugin's provider protocol", () => {
           .splice(0)
           .map((line) => line.message)
           .join(),
-        /"Retain" wins.*new, empty bucket/s,
+        /"Retain" wins/,
       );
     } finally {
       await next.kill();
@@ -424,8 +430,9 @@ describe("the plugin's provider protocol", () => {
   });
 
   it("creates first, and reports no gap, when a bucket and its access move to another Driver", async () => {
+    const bucket = await makeBucket({ name: "photos", deletionPolicy: "Retain" });
     const other = await alwaysOkDriver().start();
-    const next = await PluginProcess.start(engine);
+    const next = await startLeaving(bucket, "photos");
     async function move(resource: string, olds: PluginResource, news: Properties): Promise<PluginResource> {
       const { inputs } = await next.check(resource, news, olds.inputs);
       const { replaces, deleteBeforeReplace } = await next.diff(resource, olds, inputs);
@@ -433,7 +440,6 @@ describe("the plugin's provider protocol", () => {
       return next.checkAndCreate(resource, news);
     }
     try {
-      const bucket = await makeBucket({ name: "photos", deletionPolicy: "Retain" });
       const access = await plugin.checkAndCreate(readers, { bucket: bucket.outputs["reference"] });
       const { outputs } = await makeDriver({ endpoint: other.endpoint });
       engine.logs.length = 0;

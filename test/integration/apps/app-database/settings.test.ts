@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { assertCode } from "../../../support/errors";
 import { query, queryAs } from "../../../support/drivers/postgres-query";
+import { printedMove } from "../../../support/leave-data";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
 import { databaseSequences, runDatabaseSequence } from "../../../support/sequences/databases/sequence";
 
@@ -224,7 +225,10 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     const name = await deploy();
     const parameters = { extensions: "pgcrypto" };
     await up({ parameters });
-    assert.match(await up({ parameters: { ...parameters, locale: "C" } }), /new, empty/);
+    const replacing = { parameters: { ...parameters, locale: "C" } };
+    const stop = await failingUp(replacing);
+    assertCode(stop, "DataLeftBehind", `from the database ${name} to a new, empty one`);
+    await up(replacing, { leaveData: printedMove(stop) });
     const output = await up({ parameters }, { refresh: true });
     assert.match(output, new RegExp(`returns workloads to the earlier deployment ${name}`));
     assert.doesNotMatch(output, /empty/);

@@ -3,7 +3,9 @@ import type { Review } from "../../../../cli/review/review";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { reviewOf } from "../../../support/cli/review";
+import { assertCode } from "../../../support/errors";
 import { Cluster } from "../../../support/kubernetes/cluster";
+import { leaveData, runPrintedCommand } from "../../../support/leave-data";
 import { quickProgram } from "../../../support/programs/program";
 import { bucket } from "../../../support/recovery/advice/servers";
 import { Stack } from "../../../support/stack";
@@ -32,11 +34,11 @@ describe("an AppBucket that gets other data under Retain, with the Pulumi CLI [D
   const variablesOf = (program: object) => ({ ...plans, CASE: JSON.stringify(program) });
 
   /** Reviews a saved plan and applies it, as up.yml does. */
-  async function deploy(program: object) {
+  async function deploy(program: object, outcome: "succeed" | "fail" = "succeed") {
     const flags = ["--json", "--show-replacement-steps", "--show-sames", "--save-plan", "plan.json"];
     const preview = await stack.succeed(["preview", ...flags], variablesOf(program));
     const { findings, counts } = JSON.parse((await reviewOf(["-", "--json"], preview)).out) as Review;
-    const output = await stack.succeed(
+    const output = await stack[outcome](
       ["up", "--yes", "--skip-preview", "--plan", "plan.json"],
       variablesOf(program),
     );
@@ -64,8 +66,10 @@ describe("an AppBucket that gets other data under Retain, with the Pulumi CLI [D
   });
 
   it("reports an alias that is added after the failed move to a parent", async () => {
+    await leaveData(stack, original, "shop");
     await stack.fail(["up", "--yes", "--skip-preview"], variablesOf({ wrapped: true, fails: true }));
-    const { output, disrupted } = await deploy({ wrapped: true, aliased: true });
+    await stack.succeed(["config", "rm", "cosi:leaveData"]);
+    const { output, disrupted } = await deploy({ wrapped: true, aliased: true }, "fail");
     assert.equal(await hasData(), false);
     assert.deepEqual(
       disrupted.map(({ what }) => what),
@@ -73,7 +77,10 @@ describe("an AppBucket that gets other data under Retain, with the Pulumi CLI [D
         `the alias of AppBucket shop has no effect, so its workloads get an empty bucket instead of ${original}`,
       ],
     );
-    assert.match(output, new RegExp(`RetainedData.* has no effect.* existingBucketId: "${original}"`));
+    assertCode(output, "DataLeftBehind", "Pulumi ignores it", `existingBucketId: "${original}"`);
+    await runPrintedCommand(stack, output);
+    await deploy({ wrapped: true, aliased: true });
+    await stack.succeed(["config", "rm", "cosi:leaveData"]);
   });
 
   it("changes nothing while that alias stays, or when it is removed", async () => {
@@ -84,10 +91,12 @@ describe("an AppBucket that gets other data under Retain, with the Pulumi CLI [D
     }
   });
 
-  it("passes the repair, and reports a new bucketName", async () => {
+  it("passes the repair, and stops a new bucketName until the move is configured", async () => {
     const repair = await deploy({ wrapped: true, aliased: true, args: { existingBucketId: original } });
     assert.deepEqual([repair.disrupted, await hasData()], [[], true]);
-    const { disrupted } = await deploy({ wrapped: true, args: { bucketName: "replacement" } });
+    const replacing = { wrapped: true, args: { bucketName: "replacement" } };
+    await runPrintedCommand(stack, await stack.fail(["preview"], variablesOf(replacing)));
+    const { disrupted } = await deploy(replacing);
     assert.deepEqual([disrupted.map(({ object }) => object), await hasData()], [[original], false]);
   });
 });

@@ -15,7 +15,7 @@ import * as k8s from "@pulumi/kubernetes";
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 const namespace = "shop";
-const app = new cosi.AppBucket("${app}", { driver, namespace, deletionPolicy: "Delete" }, { ${options} });
+const app = new cosi.AppBucket("${app}", { driver, namespace, deletionPolicy: "Delete", protectData: false }, { ${options} });
 const key = new cosi.BucketAccess("key", { name: "key", bucket: new cosi.Bucket("logs", { driver }) });
 
 const deployment = (name: string, container: object) =>

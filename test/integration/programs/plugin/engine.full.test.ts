@@ -5,6 +5,7 @@ import { alwaysOkDriver, secretKey } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { quickProgram } from "../../../support/programs/program";
+import { runPrintedCommand } from "../../../support/leave-data";
 import { linkPlugin } from "../../../support/linked-plugin";
 import { Stack } from "../../../support/stack";
 
@@ -113,6 +114,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     stack.write(program('deletionPolicy: "Retain"'));
     await stack.up();
     stack.write(program('deletionPolicy: "Retain", parameters: { tier: "cold" }'));
+    await runPrintedCommand(stack, await stack.fail(["preview"]));
     const steps = await planned();
     assert.ok(steps.includes("replace photos") && steps.includes("replace photos-rw"), steps.join());
     await stack.destroy();
