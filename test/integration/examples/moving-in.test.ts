@@ -167,7 +167,8 @@ describe("docs/moving-in.md, on a simulated engine", function () {
       const args = {
         command: ["deployment-driver-postgres"],
         contract: "deployment.v1alpha1",
-        environment: server.environment,
+        // The adopted Secret has another host, which a loopback address replaces only on request.
+        environment: { ...server.environment, POSTGRES_DRIVER_CLIENT_HOST: server.host },
       };
       const program = (inputs: object) => [
         { type: "Driver", name: "postgres", args },

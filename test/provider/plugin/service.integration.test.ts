@@ -369,13 +369,16 @@ describe("the plugin's provider protocol", () => {
   });
 
   it("creates the new account first in a rotation", async () => {
-    const access = await makeAccess({ rotation: { trigger: "one" } });
+    // The plugin remembers the accesses of earlier tests, and would take this one for their successor.
+    const rotating = urn("BucketAccess", "photos-rotating");
+    const bucket = (await makeBucket()).outputs["reference"];
+    const access = await plugin.checkAndCreate(rotating, { bucket, rotation: { trigger: "one" } });
     const { inputs } = await plugin.check(
-      readers,
+      rotating,
       { bucket: access.inputs["bucket"], rotation: { trigger: "two" } },
       access.inputs,
     );
-    const found = await plugin.diff(readers, access, inputs);
+    const found = await plugin.diff(rotating, access, inputs);
     assert.deepEqual([found.replaces, found.deleteBeforeReplace], [["rotation"], false]);
   });
 
