@@ -10,6 +10,7 @@ import * as objectbucket from "../../provider/models/objectbucket/kinds";
 import * as objectstorage from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { StoreName } from "../../tools/local/store";
 import { startFaultProxy } from "../drivers/s3/support/fault-proxy";
+import { leaveDataCommand, runPrintedCommand } from "../support/leave-data";
 import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../support/models/objectbucket/rook-claim";
 import { query } from "../support/drivers/postgres-query";
 import { describeApi } from "./api/describe-api";
@@ -28,7 +29,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     await createClasses(release, sandbox, { platform: "Delete" }, "platform");
     await createExistingResources(sandbox);
     await sandbox.stack.up({ UPDATE: "1" });
-    await sandbox.stack.up();
+    await upLeavingData(sandbox);
     fixtures.write("complete", await recordStack(release, sandbox));
   },
 
@@ -68,7 +69,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     await sandbox.store.s3.deleteObject(object);
     await createObjectsOfLogins(sandbox);
     await sandbox.store.s3.deleteBucketTagging({ Bucket: "confirmed" });
-    await sandbox.stack.up({ PULUMI_COSI_ACCEPT_BUCKET: "confirmed" });
+    await upLeavingData(sandbox, { PULUMI_COSI_ACCEPT_BUCKET: "confirmed" });
     fixtures.write("apps", await recordStack(release, sandbox));
   },
 
@@ -138,6 +139,15 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     );
   },
 };
+
+/** Runs an update that replaces a retained bucket. Releases after 0.11.0 need that move in the configuration. */
+async function upLeavingData({ stack }: Sandbox, variables?: Record<string, string>): Promise<void> {
+  const { text } = await stack.run(["preview"], variables);
+  const isStopped = leaveDataCommand.test(text);
+  if (isStopped) await runPrintedCommand(stack, text);
+  await stack.up(variables);
+  if (isStopped) await stack.succeed(["config", "rm", "cosi:leaveData"]);
+}
 
 /** Gives objects to the logins that the next update of the `apps` program rotates, so that they leave heirs. */
 async function createObjectsOfLogins({ cluster, databases }: Sandbox): Promise<void> {
