@@ -10,7 +10,6 @@ import { secretKey } from "../../support/cosi-v1alpha1";
 import { OwnTemporaryFolder } from "../../support/programs/leftovers";
 import { quickProgram } from "../../support/programs/program";
 import { SecretScanner } from "../../support/secret-leaks/secret-scanner";
-import { withoutEngineResponses } from "../../support/secret-leaks/secret-watch";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { Stack } from "../../support/stack";
 
@@ -51,7 +50,7 @@ describe("secrets in a program without a cluster", function () {
     ends: "succeed" | "fail" = "succeed",
   ): Promise<void> => {
     const text = await stack[ends](args, { PULUMI_COSI_TRACE: "1", PULUMI_DEBUG_COMMANDS: "true" });
-    printed[name] = withoutEngineResponses(text);
+    printed[name] = text;
   };
 
   before(async () => {

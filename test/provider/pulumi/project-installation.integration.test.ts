@@ -36,7 +36,7 @@ describe("the installation in the program's folder", () => {
     "/@pulumi/pulumi/cmd/run/index.js",
     "/@pulumi/pulumi/cmd/run-plugin/index.js",
   ];
-  const sdk = { "@pulumi/pulumi": "3.276.0" };
+  const sdk = { "@pulumi/pulumi": "3.278.0" };
 
   it("stops a component package and names the tarball if the package is missing", async () => {
     const { code, text } = await declare(component, sdk);

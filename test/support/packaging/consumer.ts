@@ -81,7 +81,7 @@ async function makeConsumer(name: ManagerName, typescript: string): Promise<Cons
     name: "project",
     version: "1.0.0",
     private: true,
-    dependencies: { "@pulumi/pulumi": "^3.276.0", "pulumi-cosi": `file:${tarball.file}` },
+    dependencies: { "@pulumi/pulumi": "^3.278.0", "pulumi-cosi": `file:${tarball.file}` },
     devDependencies: { "@types/node": "^22.20.0", "ts-node": "^10.9.2", typescript },
   });
   await manager.install(folder);

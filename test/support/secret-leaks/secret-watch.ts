@@ -38,15 +38,6 @@ const accountId = /^cosi-[\w.-]+-[0-9a-f]{20}$/;
 const openTexts = /^(?:https?:\/\/[^@]*|unix:\/\/.*|dns:\/\/.*|\/.*|[\d-]+T[\d:.]+Z|\d+)$/s;
 /** The flag that prints secrets intentionally. */
 const asked = "--show-secrets";
-/**
- * With `--debug` or log level 11, the Pulumi SDK prints the engine's response for every resource of any
- * package in plain text. Source: @pulumi/pulumi, runtime/resource.ts.
- */
-const engineResponses = /^.*\bRegisterResource RPC finished: .*$/gm;
-
-export function withoutEngineResponses(text: string): string {
-  return text.replaceAll(engineResponses, "");
-}
 
 /**
  * Detects secrets leaked by a stack's commands. Searches their output, the state with its history and
@@ -121,7 +112,7 @@ export class SecretWatch {
     ]);
     const printed = Object.entries(this.#printed).map(([command, text]): [string, string] => [
       command,
-      withoutEngineResponses(text()),
+      text(),
     ]);
     const texts = {
       ...Object.fromEntries(printed),
