@@ -33,6 +33,7 @@ export const targets: readonly Target[] = [
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
+  guard("provider/pulumi/left-data.ts"),
   guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
   guard("provider/resources/bucket/settings/resent-parameters.ts"),

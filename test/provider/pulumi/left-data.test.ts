@@ -1,0 +1,313 @@
+import assert from "node:assert/strict";
+import { checkData, rejectEmptyReplacement } from "../../../provider/pulumi/left-data";
+import { RunContext } from "../../../provider/run/context";
+import { fingerprint, type EmptyData, type MoveNotes, type Outline } from "../../../provider/run/data-moves";
+import { errorText } from "../../../provider/util/error-text";
+import { unknownValue } from "../../../provider/util/values";
+
+const prefix = "urn:pulumi:prod::shop::";
+const root = `${prefix}pulumi:pulumi:Stack::shop-prod`;
+const [appType, web] = ["cosi:index:AppBucket", "kubernetes:apps/v1:Deployment::web"];
+const app = (name: string) => `${appType}::${name}`;
+
+/** The entries of an AppBucket, whose bucket is `<name>-1`. */
+function stored(name: string, { bucket = {}, secret = {}, entry = {}, parent = root, type = appType } = {}) {
+  const urn = `${prefix}${type}::${name}`;
+  const child = (own: string, outputs: object) => {
+    const token = `pulumi-nodejs:dynamic/${own}`;
+    return { urn: `${prefix}${type}$${token}::${name}`, parent: urn, type: token, outputs };
+  };
+  const outputs = {
+    bucketId: `${name}-1`,
+    name: `${name}-1`,
+    deletionPolicy: "Retain",
+    driver: { seed: "s" },
+  };
+  return [
+    { urn, parent, type: appType },
+    { ...child("cosi:Bucket", { ...outputs, ...bucket }), ...entry },
+    child("cosi/kubernetes:Secret", { namespace: "shop", name, ...secret }),
+  ];
+}
+
+const workload = (...used: string[]) => ({
+  urn: prefix + web,
+  parent: root,
+  dependencies: used.map((urn) => prefix + urn),
+});
+
+interface Update {
+  readonly state?: object[] | "unreadable";
+  readonly outline?: Partial<Outline>;
+  readonly data?: Partial<EmptyData> | "adopted";
+  readonly notes?: MoveNotes;
+  readonly leaveData?: object;
+}
+
+/** Checks the new AppBucket `pictures`, which by default takes the place of `photos` in a Deployment. */
+async function check({
+  state = [...stored("photos"), workload(app("photos"))],
+  data = {},
+  notes,
+  ...update
+}: Update) {
+  const ctx = new RunContext();
+  const log: string[] = [];
+  ctx.log.redirect((line) => log.push(line));
+  let reads = 0;
+  ctx.state.resources = () => {
+    reads += 1;
+    return Promise.resolve(state === "unreadable" ? undefined : state);
+  };
+  const leaveData = JSON.stringify(update.leaveData ?? {});
+  const outline = {
+    urns: [app("pictures")],
+    declared: "",
+    consumers: [[web]],
+    secrets: [],
+    leaveData,
+    ...update.outline,
+  };
+  ctx.moves.record(outline, notes ?? {});
+  const empty = {
+    noun: "bucket",
+    name: "pictures-1",
+    seed: "s",
+    adoption: (id: string, name?: string) => `adopt ${id} as ${name ?? ""}`,
+  } as const;
+  const result = await checkData(
+    ctx,
+    outline,
+    data === "adopted" ? undefined : { ...empty, ...data },
+    notes,
+  ).then(
+    (kept) => ({ notes: kept, error: undefined }),
+    (error: unknown) => ({ notes: undefined, error: errorText(error) }),
+  );
+  return { ...result, log, reads };
+}
+
+const errorOf = async (update: Update) => (await check(update)).error ?? "";
+const withPhotos = (options: Parameters<typeof stored>[1]) => ({
+  state: [...stored("photos", options), workload(app("photos"))],
+});
+const bySecret = { consumers: [], secrets: [{ namespace: "shop", name: "photos" }] };
+const inCluster = (secret: object, cluster: object) => ({
+  ...withPhotos({ secret }),
+  outline: bySecret,
+  data: { cluster },
+});
+const late = { entry: { inputs: { __dataMoves: { isLate: true } } } };
+
+describe("the check of new data [DATA-019]", () => {
+  it("names the old data, the evidence and each way on", async () => {
+    assert.equal(
+      await errorOf(withPhotos({ bucket: { bucketId: "eu/7" } })),
+      "[DataLeftBehind] Deployment web would move from the bucket eu/7 to a new, empty one. The program no longer declares " +
+        "AppBucket photos, which has the data, and AppBucket pictures takes its place. If you renamed or moved the " +
+        'resource, add aliases: [{ name: "photos" }] to AppBucket pictures. To adopt the bucket instead, adopt eu/7 as ' +
+        "photos-1. To leave the data on purpose, run `pulumi config set --path 'cosi:leaveData[\"eu/7\"]' 'pictures' --plaintext`.",
+    );
+  });
+
+  const stops: Record<string, [Update, RegExp]> = {
+    "a Secret": [{ outline: bySecret }, /\] Secret shop\/photos would move/],
+    "the Secret of a claim": [
+      { outline: { consumers: [] }, data: { namespace: "shop", secretName: "photos" } },
+      /Secret shop\/photos/,
+    ],
+    "a Secret in the same cluster": [
+      inCluster({ clusterUid: "a" }, { clusterUid: "a", context: "other" }),
+      /Secret/,
+    ],
+    "a Secret with the same settings": [
+      inCluster({ clusterUid: "a" }, { clusterUid: unknownValue }),
+      /Secret/,
+    ],
+    "a Secret whose cluster the state lacks": [inCluster({}, { clusterUid: "b" }), /Secret/],
+    "a Secret with encrypted settings": [
+      inCluster({ kubernetes: { ciphertext: "x" }, clusterUid: "a" }, { context: "eu" }),
+      /Secret/,
+    ],
+    "a consumer with an alias": [{ outline: { consumers: [["x:y:Z::new", web]] } }, /\] Z new would move/],
+    "the same name at another Driver": [{ data: { name: "photos-1", seed: "other" } }, /LeftBehind/],
+    "late data if the new data is late too": [
+      { ...withPhotos(late), outline: { isLate: true } },
+      /LeftBehind/,
+    ],
+    retainOnDelete: [
+      withPhotos({ bucket: { deletionPolicy: "Delete" }, entry: { retainOnDelete: true } }),
+      /LeftBehind/,
+    ],
+    "another configured move": [{ leaveData: { "photos-1": "images" } }, /LeftBehind/],
+    "a move to a resource that exists already": [
+      {
+        state: [...stored("photos"), ...stored("images"), workload(app("photos"))],
+        outline: { declared: fingerprint("name", "images") + fingerprint("urn", app("images")) },
+        leaveData: { "photos-1": "images" },
+      },
+      /LeftBehind/,
+    ],
+    "protected data, whatever the configuration has": [
+      { ...withPhotos({ bucket: { deletionPolicy: "Delete" } }), leaveData: { "photos-1": "pictures" } },
+      /^\[DataProtected\] .*place\. The deletion policy may then delete photos-1\. If .* protectData: false to AppBucket photos, in a separate update\.$/,
+    ],
+    "a move into a component": [
+      { outline: { urns: [`my:index:Shop$${app("photos")}`] } },
+      /declares AppBucket photos under its former parent, .* add aliases: \[\{ parent: pulumi\.rootStackResource \}\]/,
+    ],
+    "a move out of a component": [
+      {
+        state: stored("photos", { type: `my:index:Shop$${appType}`, parent: `${prefix}my:index:Shop::eu` }),
+        outline: bySecret,
+      },
+      /aliases: \[\{ name: "photos", parent: "urn:pulumi:prod::shop::my:index:Shop::eu" \}\]/,
+    ],
+    "another type, without an alias": [
+      { outline: { urns: ["cosi:objectstorage:BucketClaim::photos"] } },
+      /place\. To adopt the bucket, adopt/,
+    ],
+    "several buckets, and names the one of the same name": [
+      {
+        state: [...stored("logs"), ...stored("photos"), workload(app("logs"), app("photos"))],
+        outline: { urns: [`my:index:Shop$${app("photos")}`] },
+      },
+      /from the bucket photos-1/,
+    ],
+    "a retry, and advises a revert": [
+      {
+        state: [...stored("photos"), ...stored("pictures"), workload(app("photos"))],
+        notes: { isUnchecked: true },
+      },
+      /resource, revert the change and run pulumi up\. Then repeat the change, and add aliases/,
+    ],
+  };
+  for (const [title, [update, expected]] of Object.entries(stops))
+    it(`stops for ${title}`, async () => {
+      assert.match(await errorOf(update), expected);
+    });
+
+  const passes: Record<string, Update> = {
+    "data that stays declared": { outline: { declared: fingerprint("urn", app("photos")) } },
+    "data that another resource adopts": { outline: { declared: fingerprint("id", "photos-1") } },
+    "data that may be declared later": withPhotos(late),
+    "data that the store lacks": withPhotos({ bucket: { bucketMissing: true } }),
+    "disposable data": withPhotos({ bucket: { deletionPolicy: "Delete", protectData: false } }),
+    "data of another kind": { data: { noun: "database" } },
+    "an unrelated consumer": { outline: { consumers: [["x:y:Z::other"]] } },
+    "the same data": { data: { name: "photos-1" } },
+    "a name that only the update knows": { data: { name: unknownValue } },
+    "a return to data that was left": withPhotos({
+      entry: { inputs: { __dataMoves: { left: ["pictures-1"] } } },
+    }),
+    "a replacement": {
+      state: [...stored("photos"), ...stored("old"), workload(app("photos"))],
+      outline: { urns: [app("new"), app("old")] },
+    },
+    "a Secret in an unknown namespace": { outline: { consumers: [], secrets: [{ name: "photos" }] } },
+    "a Secret in another cluster": inCluster({ clusterUid: "a" }, { clusterUid: "b" }),
+    "a Secret with other settings": inCluster({ clusterUid: "a" }, { context: "eu" }),
+    "a Secret in an unknown cluster": inCluster(
+      { kubernetes: { ciphertext: "x" } },
+      { kubeconfig: unknownValue },
+    ),
+    "a move to the configured data": { leaveData: { "photos-1": "pictures-1" } },
+    "a move to the configured resource": { leaveData: { "photos-1": "pictures" } },
+    "a second successor of a configured move": {
+      state: [...stored("photos"), ...stored("logs"), workload(app("photos"))],
+      outline: { declared: fingerprint("name", "photos") + fingerprint("urn", app("logs")) },
+      leaveData: { "photos-1": "photos" },
+    },
+  };
+  for (const [title, update] of Object.entries(passes))
+    it(`passes ${title}`, async () => {
+      const { error, notes, log } = await check(update);
+      assert.deepEqual([error, notes?.isUnchecked, log], [undefined, undefined, []]);
+    });
+
+  it("reads no state for an existing resource, adopted data, or an outline that shows nothing", async () => {
+    const updates: Update[] = [
+      { notes: {} },
+      { data: "adopted" },
+      { outline: { consumers: [] } },
+      { outline: { isIncomplete: true } },
+    ];
+    for (const update of updates)
+      assert.deepEqual(await check(update), { notes: {}, error: undefined, log: [], reads: 0 });
+  });
+
+  it("says that it could not read the state, and repeats an unfinished check in the next run", async () => {
+    const { notes, log } = await check({ state: "unreadable" });
+    assert.deepEqual(notes, {});
+    assert.match(
+      log.join(),
+      /resource AppBucket pictures: skipped the check .* empty bucket, because `pulumi stack export` failed/,
+    );
+    assert.deepEqual((await check({ state: "unreadable", notes: { isUnchecked: true } })).notes, {
+      isUnchecked: true,
+    });
+  });
+
+  it("stores the data that was left for a new resource, and keeps it", async () => {
+    const leaveData = { "photos-1": "pictures", "logs-1": "pictures-1", other: "other" };
+    assert.deepEqual((await check({ leaveData, outline: { isLate: true } })).notes, {
+      isLate: true,
+      left: ["photos-1", "logs-1"],
+    });
+    assert.deepEqual((await check({ leaveData, notes: { left: ["first"] } })).notes, { left: ["first"] });
+  });
+});
+
+describe("the check of a replacement [DATA-019]", () => {
+  function errorOfReplacement(changes: object, leaveData = "{}", notes: MoveNotes = {}): string {
+    const ctx = new RunContext();
+    ctx.moves.record({ urns: [], declared: "", consumers: [], secrets: [], leaveData }, notes);
+    const replacement = {
+      subject: "Bucket photos",
+      noun: "bucket",
+      causes: ["name", "driver"],
+      name: "new",
+      adoption: "adopt it",
+    };
+    try {
+      rejectEmptyReplacement(ctx, {
+        ...replacement,
+        old: ["eu/7", "old"],
+        resourceNames: ["photos", "first"],
+        ...changes,
+      });
+      return "";
+    } catch (error) {
+      return errorText(error);
+    }
+  }
+
+  it("names the causes, the old data and each way on", () => {
+    assert.equal(
+      errorOfReplacement({}),
+      "[DataLeftBehind] The change to name, driver would move Bucket photos from the bucket eu/7 to a new, empty one. No data " +
+        "is copied. To keep using the data, revert the change, or adopt it. To leave the data on purpose, run " +
+        "`pulumi config set --path 'cosi:leaveData[\"eu/7\"]' 'new' --plaintext`.",
+    );
+    assert.match(errorOfReplacement({ adoption: undefined }), /revert the change\. To leave/);
+  });
+
+  it("prints the resource as the successor of data whose name is unknown or stays", () => {
+    for (const name of [undefined, unknownValue, "old"])
+      assert.match(errorOfReplacement({ name }), /' 'photos' --plaintext/);
+  });
+
+  it("passes a configured move and a return", () => {
+    for (const leaveData of [{ "eu/7": "new" }, { old: "photos" }, { old: "first" }])
+      assert.equal(errorOfReplacement({}, JSON.stringify(leaveData)), "");
+    assert.equal(errorOfReplacement({ name: "2026" }, '{"old":2026}'), "");
+    assert.equal(errorOfReplacement({}, "{}", { left: ["new"] }), "");
+  });
+
+  it("says how to repair a configuration that is not a map", () => {
+    assert.match(
+      errorOfReplacement({}, "old"),
+      /not a map, with `pulumi config rm cosi:leaveData`\. Then run `pulumi config set/,
+    );
+  });
+});
