@@ -13,7 +13,7 @@ import { checkData } from "./left-data";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { raiseProgramStop } from "./program-stop";
 import { withReplaceWithAdvice } from "./replace-with-advice";
-import { warnOfDeletedNamespace } from "./replaced-provider";
+import { guardNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { plainProperties, readRecord, readString, sameValue, withoutNulls } from "../util/values";
@@ -115,7 +115,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
           await rejectMissingAlias(ctx, aliased);
         }
         checkClusterConflict(ctx, before, checked);
-        await warnOfDeletedNamespace(ctx, before, checked);
+        await guardNamespace(ctx, before, checked);
         await rejectSourceChange(ctx, before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -5,8 +5,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { fieldAt, stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
-import { providersOfNamespace, type NamespaceProvider } from "../run/namespace-providers";
-import type { ExportedState } from "../run/stack-state";
+import type { ExportedState, NamespaceProvider } from "../run/stack-state";
 import { CosiError, withCode } from "../util/errors";
 import { shellWord } from "../util/shell-word";
 import { containsUnknown, digest, isRecord, isUnknown, nonEmpty } from "../util/values";
@@ -86,10 +85,12 @@ export async function guardNamespace(ctx: RunContext, olds: object, news: object
     return;
   }
   // Pulumi replaces the namespace between two identifiers only if they differ, which is a deliberate move.
-  const former = providersOfNamespace((await ctx.state.resources()) ?? [], provider.urn, namespace).filter(
-    ({ id, inputs }) =>
-      id !== provider.id && !(provider.hasIdentifier && Boolean(inputs["clusterIdentifier"])),
-  );
+  const former = state
+    .providersOfNamespace(provider.urn, namespace)
+    .filter(
+      ({ id, inputs }) =>
+        id !== provider.id && !(provider.hasIdentifier && Boolean(inputs["clusterIdentifier"])),
+    );
   if (former.length === 0 || isConfirmedMove(state, olds, news)) return;
   if (provider.id !== null || former.some(({ awaitsDelete }) => awaitsDelete))
     throw awaitingDelete(ctx, provider, namespace);
@@ -144,5 +145,3 @@ function awaitingDelete(ctx: RunContext, provider: DeclaredProvider, namespace: 
       `Then give the provider a clusterIdentifier, and run pulumi up. ${move}`,
   );
 }
-
-export { guardNamespace as warnOfDeletedNamespace };

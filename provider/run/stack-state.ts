@@ -170,6 +170,12 @@ export interface SecretSurroundings {
   readonly hasOldKey: boolean;
 }
 
+/** An entry of a Kubernetes provider that manages a namespace. A replaced provider has several entries. */
+export interface NamespaceProvider extends Pick<Entry, "id" | "inputs"> {
+  /** Its entry of the namespace is already replaced. */
+  readonly awaitsDelete: boolean;
+}
+
 const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Release)$/;
 
 /** The parsed output of `pulumi stack export`. Its secrets may be encrypted, and then read as absent. */
@@ -417,10 +423,13 @@ export class ExportedState {
     return this.#deletersOf("kubernetes:core/v1:Secret", pathOf(secret))[0]?.urn;
   }
 
-  /** True if a replacement of the Kubernetes provider with this URN would delete the namespace. */
-  providerDeletesNamespace(providerUrn: string, namespace: string): boolean {
-    return this.#deletersOf("kubernetes:core/v1:Namespace", namespace).some(({ provider }) =>
-      provider.startsWith(`${providerUrn}::`),
+  /** The entries of the Kubernetes provider with this URN whose replacement would delete the namespace. */
+  providersOfNamespace(urn: string, namespace: string): NamespaceProvider[] {
+    const providers = this.#entries.filter((entry) => entry.urn === urn);
+    return this.#deletersOf("kubernetes:core/v1:Namespace", namespace).flatMap((entry) =>
+      providers
+        .filter(({ id }) => entry.provider === `${urn}::${String(id)}`)
+        .map(({ id, inputs }) => ({ id, inputs, awaitsDelete: entry.isPendingDelete })),
     );
   }
 
