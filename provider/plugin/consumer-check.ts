@@ -37,7 +37,7 @@ export function coreOutline(urn: string, { existingBucketId, existingDeploymentI
   const declared =
     fingerprint("name", splitUrn(belowStack(urn))[1]) +
     (typeof adopted === "string" ? fingerprint("id", adopted) : "");
-  return { urns: [belowStack(urn)], leaveData, declared, consumers: [], secrets: [] };
+  return { urns: [belowStack(urn)], leaveData, declared, isInPlugin: true, consumers: [], secrets: [] };
 }
 
 /** The fields that a registration has in each of the engine's requests. */

@@ -8,7 +8,6 @@ import type { EmptyData, MoveNotes, NewData, Outline, SecretName } from "../run/
 import type { DataGraph, SecretUse, StoredData } from "../run/stored-data";
 import { aliasInError } from "../util/alias-option";
 import { CosiError } from "../util/errors";
-import { runsAsPlugin } from "../util/host-process";
 import { childUrn, describeUrn, splitUrn } from "../util/type-token";
 import { containsUnknown, isUnknown } from "../util/values";
 
@@ -46,9 +45,9 @@ export async function checkData(
 
 /** @returns True if the plugin has to check the resource's consumers when they are registered. */
 async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
-  const { urns, consumers, secrets, isIncomplete = false } = data.outline;
+  const { urns, consumers, secrets, isIncomplete = false, isInPlugin = false } = data.outline;
   const own = data.secretName === undefined ? [] : [{ name: data.secretName }];
-  if (isIncomplete || (consumers.length + secrets.length + own.length === 0 && !runsAsPlugin())) return false;
+  if (isIncomplete || (consumers.length + secrets.length + own.length === 0 && !isInPlugin)) return false;
   const graph = (await ctx.state.read())?.data();
   if (graph === undefined) {
     const text = `skipped the check that no application moves to this new, empty ${data.noun}, because ${ctx.state.failure}.`;
@@ -58,7 +57,7 @@ async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
   // It is being replaced, which `diff` has decided, or the user has asked for that with a flag.
   if (!data.exists && urns.some((urn) => graph.hasData(urn))) return false;
   rejectMove(ctx, graph, data, { consumers, secrets: [...secrets, ...own] });
-  const isUnchecked = runsAsPlugin() && graph.all().some((old) => wouldLeave(ctx, graph, data, old));
+  const isUnchecked = isInPlugin && graph.all().some((old) => wouldLeave(ctx, graph, data, old));
   if (isUnchecked) ctx.moves.recordUnchecked(data);
   return isUnchecked;
 }

@@ -23,6 +23,8 @@ export interface Outline {
   readonly isIncomplete?: boolean;
   /** It is declared after the program's first resources, for example in an `apply`, or in a component package. */
   readonly isLate?: boolean;
+  /** The plugin has declared it, and sees its consumers only when they are registered. */
+  readonly isInPlugin?: boolean;
   /** The resources that take its outputs, directly or through an access. Each has its URN, followed by its aliases. */
   readonly consumers: readonly (readonly string[])[];
   /** The Secrets that get its keys. */

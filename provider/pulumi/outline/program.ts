@@ -86,6 +86,7 @@ class Program {
       leaveData,
       ...(await (wave.declared ??= this.#declared(peek))),
       isLate: wave.isLate,
+      isInPlugin: runsAsPlugin(),
       consumers: await Promise.all(consumers.map(knownUrns)),
       secrets: (await Promise.all(secrets)).filter((secret) => secret !== undefined),
     };

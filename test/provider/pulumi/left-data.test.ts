@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { checkData, rejectEmptyReplacement } from "../../../provider/pulumi/left-data";
+import { checkData, rejectEmptyReplacement, rejectMove } from "../../../provider/pulumi/left-data";
 import { RunContext } from "../../../provider/run/context";
 import { fingerprint, type EmptyData, type MoveNotes, type Outline } from "../../../provider/run/data-moves";
 import { errorText } from "../../../provider/util/error-text";
@@ -84,7 +84,7 @@ async function check({
     (kept) => ({ notes: kept, error: undefined }),
     (error: unknown) => ({ notes: undefined, error: errorText(error) }),
   );
-  return { ...result, log, reads };
+  return { ...result, log, reads, ctx };
 }
 
 const errorOf = async (update: Update) => (await check(update)).error ?? "";
@@ -116,6 +116,7 @@ describe("the check of new data [DATA-019]", () => {
       { outline: { consumers: [] }, data: { namespace: "shop", secretName: "photos" } },
       /Secret shop\/photos/,
     ],
+    "a Secret beside a consumer": [{ outline: { ...bySecret, consumers: [["x:y:Z::other"]] } }, /Secret/],
     "a Secret in the same cluster": [
       inCluster({ clusterUid: "a" }, { clusterUid: "a", context: "other" }),
       /Secret/,
@@ -232,8 +233,30 @@ describe("the check of new data [DATA-019]", () => {
       { outline: { consumers: [] } },
       { outline: { isIncomplete: true } },
     ];
-    for (const update of updates)
-      assert.deepEqual(await check(update), { notes: {}, error: undefined, log: [], reads: 0 });
+    for (const update of updates) {
+      const { notes, log, reads } = await check(update);
+      assert.deepEqual([notes, log, reads], [{}, [], 0]);
+    }
+  });
+
+  it("leaves the consumers to the plugin only if other data may be left, and advises a revert in an update", async () => {
+    const outline = { consumers: [], isInPlugin: true, declared: fingerprint("urn", app("logs")) };
+    const idle = await check({ outline, state: stored("logs") });
+    assert.deepEqual([idle.notes, idle.ctx.moves.unchecked.size], [{}, 0]);
+
+    const { notes, ctx } = await check({
+      outline,
+      state: [...stored("logs"), ...stored("photos"), workload(app("photos"))],
+    });
+    assert.deepEqual(notes, { isUnchecked: true });
+    const [graph, data] = [(await ctx.state.read())?.data(), ctx.moves.unchecked.get(app("pictures"))];
+    assert.ok(graph && data);
+    const register = () => {
+      rejectMove(ctx, graph, data, { consumers: [[web]] });
+    };
+    assert.throws(register, /moved the resource, add aliases/);
+    ctx.moves.beginCreate();
+    assert.throws(register, /moved the resource, revert the change/);
   });
 
   it("says that it could not read the state, and repeats an unfinished check in the next run", async () => {
