@@ -21,7 +21,8 @@ describe("the API requests of a new ObjectBucketClaim", () => {
       reads.filter((path) => /\/objectbucket(claim)?s$/.test(path)),
       [],
     );
-    assert.equal(reads.length, 14, reads.join("\n"));
+    // One read of the Secret is due to the loopback address that the fake driver grants.
+    assert.equal(reads.length, 15, reads.join("\n"));
     assertSucceeded(await stack.destroy());
   });
 });
