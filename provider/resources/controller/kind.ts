@@ -54,8 +54,12 @@ export interface ControlledBucket {
   isReused?(olds: ControlledOutputs, news: ControlledInputs): boolean;
   /** True if a new claim with these inputs gets a bucket that exists already. */
   namesExistingData(inputs: ControlledInputs): boolean;
-  /** How a new claim gets the retained bucket of another claim, as an instruction. */
-  readonly adoption: (id: string) => string;
+  /**
+   * How a new claim gets the retained bucket of another claim, as an instruction.
+   *
+   * @param order A replacement deletes the old claim first. After a rename, that claim still holds the bucket.
+   */
+  adoption(id: string, order: "deleteFirst" | "createFirst"): string;
   /** How the data of a provisioned claim reaches another namespace or name. */
   moveAdvice(olds: ControlledOutputs, news: ControlledInputs): MoveAdvice;
   /** Throws if the program's change cannot succeed. Runs in previews, without a cluster. */

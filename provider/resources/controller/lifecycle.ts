@@ -347,7 +347,10 @@ class Lifecycle {
     const id = state.bucketId ?? state.bucketName;
     if (decision.action === "retain" && hasBucket && id !== undefined) {
       const data = { noun: "bucket", names: [id, state.bucketName] as const };
-      await rejectLateAlias(this.ctx, state.resource, { ...data, adoption: model.bucket.adoption(id) });
+      await rejectLateAlias(this.ctx, state.resource, {
+        ...data,
+        adoption: model.bucket.adoption(id, "createFirst"),
+      });
     }
     const resourceVersion = await model.beforeDelete?.(observer, observation, state);
     const unreadable =

@@ -63,7 +63,10 @@ const model: ControlledKind = {
       return stringAt(news.spec, "bucketName") === olds.bucketName || [olds, news].every(isNameless);
     },
     namesExistingData: isNameless,
-    adoption: (id) =>
+    adoption: (id, order) =>
+      (order === "createFirst"
+        ? "remove the claim from the program and run pulumi up. Then declare it again, "
+        : "") +
       `keep its StorageClass, set bucketName: ${JSON.stringify(id)}, and remove any generateBucketName ` +
       "(docs/claims-reference.md#move-a-claim)",
     moveAdvice({ resource, spec, bucketName = "", objectBucketName: objectBucket = "" }) {

@@ -301,7 +301,7 @@ function planClaimReplacement(
     old: [bucketId, bucketName],
     name: empty.name,
     resourceNames: [splitUrn(resource)[1], splitUrn(olds.resource)[1]],
-    adoption: empty.adoption(bucketId),
+    adoption: model.bucket?.adoption(bucketId, "deleteFirst"),
   });
 }
 
@@ -319,7 +319,7 @@ export function emptyDataOf(
     namespace,
     cluster,
     ...(kind !== bucketClaimKind && { secretName: name }),
-    adoption: bucket.adoption,
+    adoption: (id) => bucket.adoption(id, "createFirst"),
   };
 }
 
