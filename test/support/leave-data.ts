@@ -28,3 +28,8 @@ export async function leaveData(
 ): Promise<void> {
   await stack.succeed(["config", "set", "--path", `cosi:leaveData["${old}"]`, successor, "--plaintext"]);
 }
+
+/** The JSON of a preview without the stack's configuration, so that a review fails on the configured moves too. */
+export function withoutConfiguration(preview: string): string {
+  return JSON.stringify({ ...(JSON.parse(preview) as object), config: {} });
+}

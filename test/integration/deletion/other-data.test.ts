@@ -7,7 +7,7 @@ import type { Invocation } from "../../support/sequences/executors/executor";
 
 describe("a workload that gets other data under Retain, with a simulated engine [DATA-016]", function () {
   this.timeout(180_000);
-  const { up, failingUp, preview, secret } = useReviewedStack();
+  const { up, failingUp, leave, stoppedMove, preview, secret } = useReviewedStack();
   const quick = { skipPreview: true };
   const first = { name: "first" };
 
@@ -23,7 +23,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
   for (const [type, consumer] of Object.entries(consumers)) {
     it(`fails the review if a new name empties ${type}, but not its repair`, async () => {
       const id = await deploy(consumer);
-      const moved = await up(consumer.program({ ...first, args: consumer.replacing }));
+      const moved = await leave(consumer.program({ ...first, args: consumer.replacing }));
       assert.equal(await hasData(consumer), false);
       assert.deepEqual(
         (await moved.moves()).map(({ category, object }) => [category, object]),
@@ -42,7 +42,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
 
   it("deploys the switch only with an entry that accepts the old bucket", async () => {
     const id = await deploy(app);
-    const { review } = await up(app.program({ ...first, args: app.replacing }));
+    const { review } = await leave(app.program({ ...first, args: app.replacing }));
     assert.equal(await idIn(app), "replacement");
     const deployment = ["--fail-on", "data-loss,workload-disrupted"];
     const { code, out } = await review(...deployment);
@@ -59,6 +59,8 @@ describe("a workload that gets other data under Retain, with a simulated engine 
   it("reports a rename that keeps the Secret and the end of an adoption, but no rotation, alias or removal", async () => {
     const objects = async (...args: Parameters<typeof up>) =>
       (await (await up(...args)).moves()).map(({ object }) => object);
+    const left = async (name: string) =>
+      (await (await leave(app.program({ name }))).moves()).map(({ object }) => object);
     const id = await deploy(app);
     const renamed = { name: "second", options: { aliases: [first] } };
     assert.deepEqual(await objects(app.program({ ...renamed, args: { rotation: { trigger: 1 } } })), []);
@@ -66,10 +68,10 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     assert.deepEqual(await objects(app.adopting({ name: "third" }, id)), []);
     assert.equal(await hasData(app), true);
 
-    assert.deepEqual(await objects(app.program({ name: "third" })), [id]);
+    assert.deepEqual(await left("third"), [id]);
     const empty = await idIn(app);
     assert.equal(await hasData(app), false);
-    assert.deepEqual(await objects(app.program({ name: "fourth" })), [empty]);
+    assert.deepEqual(await left("fourth"), [empty]);
     assert.notEqual(await idIn(app), empty);
     assert.deepEqual(await objects([]), []);
   });
@@ -109,7 +111,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     ];
     await up(program("logs-1"), quick);
     await bucket.write({ ...(await secret()), BUCKET_NAME: "logs-1" });
-    const { moves } = await up(program("logs-2"));
+    const { moves } = await leave(program("logs-2"));
     assert.equal(await bucket.hasData({ ...(await secret()), BUCKET_NAME: "logs-2" }), false);
     assert.deepEqual(
       (await moves()).map(({ object }) => object),
@@ -138,16 +140,19 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     const [generated, aliased] = [{ generateBucketName: "photos" }, { aliases: [first] }];
     await up(program("first", generated), quick);
     await bucket.write(await secret("first"));
+    // The Secret has the claim's name, and no workload is declared, so nothing shows the rename.
     await failingUp(program("second", generated), { ...quick, stepFault: { at: 1, on: "delete" } });
-    const { output, review } = await up(program("second", generated, aliased));
+    const { review } = await preview(program("second", generated, aliased));
     assert.match((await review()).out, /the alias of ObjectBucketClaim second has no effect/);
+    const output = await failingUp(program("second", generated, aliased), quick);
     assert.equal(await bucket.hasData(await secret("second")), false);
     const [, bucketName] =
-      /has no effect.* bucketName: "(.+?)" and onExistingBucket: "adopt"/.exec(output) ?? [];
+      /\[DataLeftBehind\].* ignores it.* bucketName: "(.+?)" and onExistingBucket: "adopt"/.exec(output) ??
+      [];
     const repair = await up(program("second", { bucketName, onExistingBucket: "adopt" }, aliased));
     assert.deepEqual([await bucket.hasData(await secret("second")), await repair.moves()], [true, []]);
 
-    const { moves } = await up(program("second", { bucketName: "replacement" }));
+    const { moves } = await leave(program("second", { bucketName: "replacement" }));
     assert.equal(await bucket.hasData(await secret("second")), false);
     assert.deepEqual(
       (await moves()).map(({ object }) => object),
@@ -159,12 +164,15 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     const [renamed, aliased] = [{ name: "second" }, { name: "second", options: { aliases: [first] } }];
     const lastStep = { at: 1, on: "delete" };
 
+    /** The move is configured only in the update that fails. */
     async function failRename(consumer: Consumer, stepFault: Invocation["stepFault"] = lastStep) {
-      await failingUp(consumer.program(renamed), { ...quick, stepFault });
+      const program = consumer.program(renamed);
+      const leaveData = await stoppedMove(program);
+      assert.match(await failingUp(program, { ...quick, stepFault, leaveData }), /injected fault/);
     }
 
     for (const [type, consumer] of Object.entries(consumers)) {
-      it(`returns ${type} to its data with the steps of the review, and of the warning`, async () => {
+      it(`returns ${type} to its data with the steps of the review, and of the error`, async () => {
         const id = await deploy(consumer);
         await failRename(consumer);
         const { code, out } = await (
@@ -177,10 +185,10 @@ describe("a workload that gets other data under Retain, with a simulated engine 
         assert.deepEqual([await idIn(consumer), await hasData(consumer)], [id, true]);
 
         await failRename(consumer);
-        const { output } = await up(consumer.program(aliased), quick);
+        const output = await failingUp(consumer.program(aliased), quick);
         assert.equal(await hasData(consumer), false);
         const [, advised = ""] =
-          /\[RetainedData\] .* has no effect.* existing\w+Id: "(.+?)"/.exec(output) ?? [];
+          /\[DataLeftBehind\] .* ignores it.* existing\w+Id: "(.+?)"/.exec(output) ?? [];
         assert.doesNotMatch((await up(consumer.adopting(aliased, advised), quick)).output, /no effect/);
         assert.deepEqual([await idIn(consumer), await hasData(consumer)], [id, true]);
       });
@@ -190,10 +198,9 @@ describe("a workload that gets other data under Retain, with a simulated engine 
       const { BucketClaim: claim } = consumers;
       const id = await deploy(claim);
       await failRename(claim, { at: 1, on: "create", file: "bucket/provider" });
-      const { output, review } = await up(claim.program(aliased));
-      assert.equal(await hasData(claim), false);
+      const { review } = await preview(claim.program(aliased));
       assert.match((await review()).out, new RegExp(`has no effect.* instead of ${id}`));
-      assert.match(output, new RegExp(`has no effect.* the data in ${id},`));
+      assertCode(await failingUp(claim.program(aliased), quick), "DataLeftBehind", `is still in ${id}.`);
     });
 
     it("is not reported if the failed update did not get as far as an AppBucket's bucket", async () => {
@@ -209,13 +216,16 @@ describe("a workload that gets other data under Retain, with a simulated engine 
         await up(app.program({ name: "zero", args }), quick);
         await up(app.program({ ...first, args, options: { aliases: [{ name: "zero" }] } }), quick);
         await bucket.write(await secret());
-        await failingUp(app.program({ ...renamed, args }), { ...quick, stepFault: lastStep });
-        const program = app.program({ ...aliased, args });
-        if (args === unprotected) {
-          assertCode(await failingUp(program, quick), "DataProtected", '::first", remove its aliases');
-          await up(app.program({ ...first, args }), quick);
-          assert.equal(await hasData(app), true);
-        } else assert.match((await up(program, quick)).output, /::first" of ".*::second" has no effect/);
+        const moved = app.program({ ...renamed, args });
+        const leaveData = args === unprotected ? undefined : await stoppedMove(moved);
+        await failingUp(moved, { ...quick, stepFault: lastStep, leaveData });
+        assertCode(
+          await failingUp(app.program({ ...aliased, args }), quick),
+          args === unprotected ? "DataProtected" : "DataLeftBehind",
+          '::first", remove its aliases',
+        );
+        await up(app.program({ ...first, args }), quick);
+        assert.equal(await hasData(app), true);
         await up([], quick);
       }
     });
@@ -244,7 +254,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
       const removal = await up(app.program(third));
       assert.deepEqual([await hasData(app), await removal.moves()], [true, []]);
       const fourth = { name: "fourth", options: { aliases: [first, renamed, { name: "third" }] } };
-      const replaced = await up(app.program({ ...fourth, args: { parameters: { versioning: "true" } } }));
+      const replaced = await leave(app.program({ ...fourth, args: { parameters: { versioning: "true" } } }));
       assert.doesNotMatch(removal.output + replaced.output + (await replaced.review()).out, /no effect/);
     });
   });

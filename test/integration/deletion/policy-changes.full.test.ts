@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { readPreview } from "../../../cli/review/preview";
 import { review } from "../../../cli/review/review";
+import { runPrintedCommand } from "../../support/leave-data";
 import { Workflow202002 } from "../../support/models/cosi-2020-02/workflow";
 import { Workflow202007 } from "../../support/models/cosi-2020-07/workflow";
 import { ClaimWorkflow } from "../../support/models/objectbucket/workflow";
@@ -44,20 +45,17 @@ export const late = claim("late", deleting, { ${policy}: "${late}" });
         const before = await stack.outputs();
         stack.write(flow.programHead() + program(true));
 
-        const preview = await stack.succeed(
-          ["preview", "--json", "--show-replacement-steps"],
-          workflow === ClaimWorkflow ? await classPreviewEnvironment() : {},
-        );
-        assert.match(
-          preview,
-          new RegExp(`${String(before["replaced"])}: the replacement moves workloads to a new, empty`),
-        );
+        const variables = workflow === ClaimWorkflow ? await classPreviewEnvironment() : {};
+        const is2020 = workflow === Workflow202002 || workflow === Workflow202007;
+        if (!is2020) await runPrintedCommand(stack, await stack.fail(["preview"], variables));
+        const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps"], variables);
+        const warning = `${String(before["replaced"])}: the replacement moves workloads to a new, empty`;
+        assert.equal(preview.includes(warning), is2020);
         assert.match(preview, /class changing-\S+ the change to parameters applies only to new/);
         assert.deepEqual(preview.match(/\S+(?=: keeps \w+Policy)/g), [before["untouched"]]);
         const { findings } = review(readPreview(preview, "the preview"));
         const hasAccount = workflow === ClaimWorkflow || workflow === Workflow202002;
         // The review does not report the policy of these models' classes.
-        const is2020 = workflow === Workflow202002 || workflow === Workflow202007;
         const revoked = findings.find(({ category }) => category === "credential-revoked");
         assert.deepEqual(
           findings

@@ -6,7 +6,7 @@ import { seedObjects } from "../../support/sequences/stores/test-store";
 // exported-state.test.ts has a rename with the CLI, and recovery/error-advice.test.ts has reverts on real servers.
 describe("renames and the exported state, with a simulated engine and fake servers [DATA-016]", function () {
   this.timeout(180_000);
-  const { driver, store, up, failingUp } = useMemoryStack();
+  const { driver, store, secrets, up, failingUp } = useMemoryStack();
   const unreadable = { exportFails: true };
   const purged = { deletionPolicy: "Delete", settings: { emptyOnDelete: true } };
   const aliasOption = (names: string[]) => ({ aliases: names.map((name) => ({ name })) });
@@ -69,6 +69,37 @@ describe("renames and the exported state, with a simulated engine and fake serve
     assert.deepEqual(await keys(), before);
     assert.match(await up(program("-c"), unreadable), /its keys are kept/);
     assert.deepEqual(await keys(), before);
+  });
+
+  for (const [type, args] of Object.entries({ Bucket: {}, AppBucket: { namespace: "staging" } })) {
+    it(`needs no configuration to rename the Driver of ${type} [DATA-019]`, async () => {
+      const program = (name: string) => [
+        { type: "Driver", name, args: { command: ["cosi-driver-s3"] } },
+        { type, name: "photos", args: { ...args, driver: { $resource: name } } },
+      ];
+      await up(program("first"));
+      const [bucket = ""] = await store().buckets();
+      await store().seed(bucket);
+      await up(program("second"));
+      assert.deepEqual(await store().buckets(), [bucket]);
+      assert.deepEqual((await store().view(bucket)).objects, seedObjects);
+    });
+  }
+
+  it("needs no configuration to switch to a copy of another Driver, or to go back [DATA-019]", async () => {
+    const other = { $resource: "other" };
+    const program = (args: object) => [
+      { type: "Driver", name: "other", args: { command: ["cosi-driver-s3"] } },
+      { type: "Bucket", name: "copy", args: { driver: other, name: "copy" } },
+      { type: "AppBucket", name: "photos", args: { namespace: "staging", ...args } },
+    ];
+    const used = async () => (await secrets()).get("staging/photos")?.["BUCKET_NAME"];
+    await up(program({ driver }));
+    const original = await used();
+    await up(program({ driver: other, existingBucketId: { $resource: "copy", output: "bucketId" } }));
+    assert.equal(await used(), "copy");
+    await up(program({ driver }));
+    assert.equal(await used(), original);
   });
 
   for (const [resource, ...aliases] of [["a"], ["b", "a"]] as const) {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { assertCode } from "../../support/errors";
+import { runPrintedCommand } from "../../support/leave-data";
 import { models } from "../../support/models/claim-models";
 
 const up = ["up", "--yes", "--skip-preview"];
@@ -48,6 +49,7 @@ ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
         if (claimType.startsWith("cosi2020")) return;
 
         edit({ objectName: "replacement", fails: true });
+        await runPrintedCommand(stack, await stack.fail(up));
         assert.match(await stack.fail(up), /the rollout failed/);
         edit({});
         assert.match(await stack.succeed([...up, "--refresh"]), /returns to \S+, which it had before/);

@@ -68,7 +68,7 @@ describe("following an error's advice, with a simulated engine", function () {
         /"Retain" and run pulumi up before this change/,
       );
       await app.up({ ...purged, ...retained });
-      await app.up({ ...purged, ...retained, ...replacing });
+      await app.leaveData({ ...purged, ...retained, ...replacing });
       await app.assertApplication("is empty");
       await app.up({ [existingId]: id });
       await app.assertApplication("has its data");

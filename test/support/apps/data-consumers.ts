@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Review } from "../../../cli/review/review";
 import { reviewOf } from "../cli/review";
+import { printedMove, withoutConfiguration } from "../leave-data";
 import { bucket, database, type Kind, type Server } from "../recovery/advice/servers";
 import type { Declaration, Invocation } from "../sequences/executors/executor";
 import { useSimulatedStack } from "../simulated-stack";
@@ -87,7 +88,7 @@ export const consumers = {
   DeploymentRequest: claim("deployment"),
 } satisfies Record<string, Consumer>;
 
-/** A simulated stack on MinIO and PostgreSQL that reviews the preview of each update. */
+/** A simulated stack on MinIO and PostgreSQL that reviews the preview of each update, without `cosi:leaveData`. */
 export function useReviewedStack() {
   const stack = useSimulatedStack("minio");
   let server: Server;
@@ -102,7 +103,7 @@ export function useReviewedStack() {
   async function up(program: readonly Declaration[], options: Partial<Invocation> = {}) {
     let preview = "";
     const output = await stack.up(withDriver(program), { ...options, onPreview: (json) => (preview = json) });
-    const review = (...args: string[]) => reviewOf(["-", ...args], preview);
+    const review = (...args: string[]) => reviewOf(["-", ...args], withoutConfiguration(preview));
     const findings = async () => (JSON.parse((await review("--json")).out) as Review).findings;
     return {
       output,
@@ -111,8 +112,14 @@ export function useReviewedStack() {
       moves: async () => (await findings()).filter(({ leavesData }) => leavesData),
     };
   }
+  /** Expects the preview to stop with `DataLeftBehind`, and returns the move that it prints. */
+  const stoppedMove = async (program: readonly Declaration[]) =>
+    printedMove(await stack.failingUp(withDriver(program), { previewOnly: true }));
   return {
     up,
+    stoppedMove,
+    /** Runs an update that stops unless its move is configured. */
+    leave: async (program: readonly Declaration[]) => up(program, { leaveData: await stoppedMove(program) }),
     preview: (program: readonly Declaration[]) => up(program, { previewOnly: true }),
     failingUp: (program: readonly Declaration[], options: Partial<Invocation> = {}) =>
       stack.failingUp(withDriver(program), options),

@@ -6,6 +6,7 @@ import { secretKind } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
 import { bucketClaimKind, bucketKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { reviewOf } from "../../../support/cli/review";
+import { printedMove, withoutConfiguration } from "../../../support/leave-data";
 import { AppStack } from "../../../support/recovery/advice/app-stack";
 import { ScriptStack } from "../../../support/recovery/advice/script-stack";
 import { bucket, minioServer, request } from "../../../support/recovery/advice/servers";
@@ -69,38 +70,74 @@ describe("a platform's classes and the advice of their errors, with a simulated 
     { storageClassName: "safe" },
     { bucketClassName: "safe", bucketAccessClassName: "keys" },
   ]) {
-    it(`RetainedData: names the bucket that a late alias does not keep, with ${Object.keys(source).join(" and ")}`, async () => {
-      const args = { driver: undefined, secretName: "shop", ...source };
+    const inputs = Object.keys(source).join(" and ");
+    const args = { driver: undefined, secretName: "shop", ...source };
+    const [renamed, aliased] = [{ name: "renamed" }, { name: "renamed", aliases: ["shop"] }];
+    const adoption = /(?:bucketName: "|a claim for bucket )([\w.-]+)/;
+
+    it(`DataLeftBehind: stops a replacement until the move is configured, with ${inputs} [DATA-019]`, async () => {
       const id = await app.deploy(args);
-      const stepFault = { at: 1, on: "delete" };
-      await assert.rejects(app.up(args, { name: "renamed", stepFault, skipPreview: true }), /injected fault/);
-      let preview = "";
-      const aliased = { name: "renamed", aliases: ["shop"] };
-      const output = await app.up(args, { ...aliased, onPreview: (json) => (preview = json) });
-      await app.assertApplication("is empty");
-      assert.match((await reviewOf(["-"], preview)).out, new RegExp(`has no effect.* instead of ${id}`));
-      const advice = new RegExp(
-        `\\[RetainedData\\] .* has no effect.* (?:bucketName: "|a claim for bucket )${id}`,
-      );
-      assert.match(output, advice);
-      // team-mistakes.test.ts follows the steps of the platform team.
-      if (!("storageClassName" in source)) return;
-      const repair = await app.up({ ...args, bucketName: id }, aliased);
+      const moved = {
+        ...args,
+        ["storageClassName" in source ? "storageClassName" : "bucketClassName"]: "gold",
+      };
+      for (const skipPreview of [false, true])
+        assert.equal(await app.fails(moved, "DataLeftBehind", adoption, { skipPreview }), id);
       await app.assertApplication("has its data");
-      assert.doesNotMatch(repair, /no effect/);
+      let preview = "";
+      await app.leaveData(moved, { onPreview: (json) => (preview = json) });
+      await app.assertApplication("is empty");
+      assert.ok((await app.server.ids()).includes(id));
+      const review = (json: string) => reviewOf(["-", "--fail-on", "orphaned-data"], json);
+      const { code, out } = await review(preview);
+      assert.match(out, new RegExp(`move from bucket ${id} .* may then be empty`));
+      assert.deepEqual([code, (await review(withoutConfiguration(preview))).code], [0, 1]);
+    });
+
+    it(`DataLeftBehind: stops a rename until it has an alias or is configured, with ${inputs} [DATA-019]`, async () => {
+      const id = await app.deploy(args);
+      const ids = await app.server.ids();
+      for (const skipPreview of [false, true])
+        await app.fails(args, "DataLeftBehind", /add aliases: \[\{ name: "shop" \}\]/, {
+          ...renamed,
+          skipPreview,
+        });
+      assert.deepEqual(await app.server.ids(), ids);
+      await app.up(args, aliased);
+      await app.assertApplication("has its data");
+      await app.leaveData(args, { name: "other" });
+      await app.assertApplication("is empty");
+      assert.ok((await app.server.ids()).includes(id));
+    });
+
+    it(`DataLeftBehind: names the bucket that a late alias does not keep, with ${inputs} [DATA-019]`, async () => {
+      const id = await app.deploy(args);
+      const stop = await app.fails(args, "DataLeftBehind", /(pulumi config set .*)/, renamed);
+      const failing = { leaveData: printedMove(stop), stepFault: { at: 1, on: "delete" }, skipPreview: true };
+      await assert.rejects(app.up(args, { ...renamed, ...failing }), /injected fault/);
+      let preview = "";
+      const advice = new RegExp(`Pulumi ignores it.* ${adoption.source}`);
+      const onPreview = (json: string) => (preview = json);
+      assert.equal(await app.fails(args, "DataLeftBehind", advice, { ...aliased, onPreview }), id);
+      assert.match((await reviewOf(["-"], preview)).out, new RegExp(`has no effect.* instead of ${id}`));
+      // team-mistakes.test.ts follows the steps of the platform team.
+      if ("storageClassName" in source) {
+        await app.up(null);
+        await app.up({ ...args, bucketName: id }, aliased);
+      } else await app.up(args);
+      await app.assertApplication("has its data");
     });
   }
 
-  it("reviews a Secret that switches to the bucket of another class", async () => {
-    const args = { driver: undefined, storageClassName: "safe" };
-    const id = await app.deploy(args);
-    let preview = "";
-    await app.up({ ...args, storageClassName: "gold" }, { onPreview: (json) => (preview = json) });
-    await app.assertApplication("is empty");
-    assert.match(
-      (await reviewOf(["-"], preview)).out,
-      new RegExp(`move from bucket ${id} .* may then be empty`),
-    );
+  it("DataLeftBehind: gives the bucket to a renamed claim once the old claim is removed [DATA-019]", async () => {
+    const args = { driver: undefined, secretName: "shop", storageClassName: "safe" };
+    await app.deploy(args);
+    const advice =
+      /remove the claim from the program and run pulumi up\. Then declare it again,.* bucketName: "(.+?)"/;
+    const bucketName = await app.fails(args, "DataLeftBehind", advice, { name: "renamed" });
+    await app.up(null);
+    await app.up({ ...args, bucketName }, { name: "renamed" });
+    await app.assertApplication("has its data");
   });
 
   it("a misspelt class: creates no claim until the platform has corrected it", async () => {

@@ -38,7 +38,7 @@ import { ApiProxy } from "../../../support/faults/api-proxy";
 import { deniedText, deny, requireOwnerEntry } from "../../../support/faults/denying-policy";
 import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
 import { withoutSetupWait } from "../../../support/kubernetes/setup-wait";
-import { failedResource, Lifecycle, wire, type Properties } from "../../../support/lifecycle";
+import { leavingData, failedResource, Lifecycle, wire, type Properties } from "../../../support/lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../../support/run";
 import { assertDenied, assertWorks } from "../../../support/stores/probes";
 
@@ -907,7 +907,7 @@ describe("controller mode with a stand-in controller", function () {
     await accesses.diff(account, access({ ...bound, ...brief }, "kyes"));
     await assert.rejects(accesses.delete(account), errorWith("ClassNotFound", "kyes"));
     nextRun();
-    await claims.diff(bucket, claim(brief, "glod"));
+    await leavingData(() => claims.diff(bucket, claim(brief, "glod")));
     await assert.rejects(accesses.delete(account), errorWith("ClassNotFound", "glod"));
     await assert.rejects(claims.delete(bucket), errorWith("ClassNotFound", "glod"));
     assert.deepEqual(calls(), ["create photos", "grant rw"]);
@@ -924,7 +924,7 @@ describe("controller mode with a stand-in controller", function () {
     const made = calls();
 
     const missing = { namespace: "missing", ...brief };
-    await claims.diff(bucket, claim(missing, "safe"));
+    await leavingData(() => claims.diff(bucket, claim(missing, "safe")));
     await obcs.diff(logs, obc({ ...missing, protectData: false }));
     const asksFirst = errorWith("ObjectMissing", /Is "missing" the right namespace\?.* create the namespace/);
     await assert.rejects(accesses.delete(account), asksFirst);
@@ -959,7 +959,7 @@ describe("controller mode with a stand-in controller", function () {
   it("moves a claim to a namespace that the same update creates", async () => {
     const bucket = await create(claims, claim({}, "safe"));
     const moved = claim({ namespace: `${namespace}-new` }, "safe");
-    await claims.diff(bucket, moved);
+    await leavingData(() => claims.diff(bucket, moved));
     const deleted = claims.delete(bucket);
     while (!lines.join().includes("in case this program sets it up")) await pause(20);
     await env.cluster.createNamespace(`${namespace}-new`);

@@ -12,6 +12,7 @@ import { s3Client } from "../../../../tools/local/stores/clients";
 import { Page } from "../../../support/docs/page";
 import { assertCode } from "../../../support/errors";
 import { emulateKubectl } from "../../../support/faults/kubectl";
+import { printedMove } from "../../../support/leave-data";
 import {
   startControllerEnvironment,
   type ControllerEnvironment,
@@ -83,9 +84,11 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     const program = await deploy("safe");
     const objects = await team.objects();
     const question = `Is "other-team" the right namespace? If not, change it back to "${program.namespace}". If it is,`;
-    assertCode(await up("failed", { ...program, namespace: "other-team" }), "KubernetesRejected", question);
+    const mistyped = { ...program, namespace: "other-team" };
+    const configured = { leaveData: printedMove(await up("failed", mistyped)) };
+    assertCode(await up("failed", mistyped, configured), "KubernetesRejected", question);
     const moved = { ...program, namespace: team.namespaces[1], bucketAccessClassName: "kyes" };
-    assertCode(await up("failed", moved), "ClassNotFound", "kyes");
+    assertCode(await up("failed", moved, configured), "ClassNotFound", "kyes");
     const added = await up("failed", { ...program, name: "images", namespace: "other-team" });
     assertCode(added, "KubernetesRejected", "the right namespace? If not, correct it.");
     await up("succeeded", program);
@@ -104,14 +107,12 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
 
     await emulateKubectl(env.client, [bucketKind], /`(kubectl .+?)`/.exec(error)?.[1] ?? assert.fail(error));
     assert.equal((await team.run({ command: "refresh", program: [] })).status, "succeeded");
-    const warning = await up("succeeded", { ...program, namespace });
-    assert.ok(
-      warning.includes("revert the change before you run pulumi up") && warning.includes(steps),
-      warning,
-    );
+    const stop = await up("failed", { ...program, namespace });
+    assertCode(stop, "DataLeftBehind", "revert the change", steps);
+    await up("succeeded", { ...program, namespace }, { leaveData: printedMove(stop) });
     assert.ok(!(await application.hasData(await team.secret())));
 
-    const [, bucket = assert.fail(warning)] = /create a claim for bucket (\S+),/.exec(warning) ?? [];
+    const [, bucket = assert.fail(stop)] = /create a claim for bucket (\S+),/.exec(stop) ?? [];
     const manifest = new Page("docs/teams.md")
       .blocks("yaml")
       .find((block) => block.includes("existingBucketID"));
@@ -203,29 +204,28 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     for (const name of ["left", "right"]) await assertWorks(await env.key(namespace, name));
   });
 
-  it("moves an AppBucket of Rook with its data, by the bucketName in the warning", async () => {
+  it("moves an AppBucket of Rook with its data, by the bucketName in the error [DATA-019]", async () => {
     const stack = await executor.createStack("rook");
     const [first, second] = team.namespaces;
-    async function deployIn(namespace: string, more = {}) {
+    function runIn(namespace: string, more = {}) {
       const args = { namespace, storageClassName: "safe", ...more };
       const program = [{ type: "AppBucket", name: "photos", args }];
-      const { status, output } = await stack.run({
-        command: "up",
-        program,
-        variables: env.cluster.variables,
-      });
+      return stack.run({ command: "up", program, variables: env.cluster.variables });
+    }
+    async function deployIn(namespace: string, more = {}) {
+      const { status, output } = await runIn(namespace, more);
       assert.equal(status, "succeeded", output);
       const secret = decoded(secretFormat, await env.cluster.get(secretKind, "photos", namespace));
       return { output, secret: { ...secret, AWS_REGION: env.store.region } };
     }
     await application.write((await deployIn(first)).secret);
-    const moved = await deployIn(second);
-    assert.ok(!(await application.hasData(moved.secret)));
-    const [, bucketName = assert.fail(moved.output)] = /set bucketName: "(\S+)", in/.exec(moved.output) ?? [];
+    const { output: error } = await runIn(second);
+    assertCode(error, "DataLeftBehind", "The change to namespace");
+    const [, bucketName = assert.fail(error)] = /set bucketName: "(\S+)", and/.exec(error) ?? [];
     assert.ok(await application.hasData((await deployIn(second, { bucketName })).secret));
 
     const back = await deployIn(first, { bucketName });
-    assert.doesNotMatch(back.output, /does not copy|takes it over/);
+    assert.doesNotMatch(back.output, /takes it over/);
     assert.ok(await application.hasData(back.secret));
   });
 

@@ -11,6 +11,7 @@ import { assertCode } from "../../../support/errors";
 import { Stack } from "../../../support/stack";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 import { cluster, newNamespace } from "../../../support/kubernetes/shared-cluster";
+import { leaveData } from "../../../support/leave-data";
 
 const program = (endpoint: string, namespace: string) => `
 import * as cosi from "pulumi-cosi";
@@ -102,6 +103,8 @@ describe("claims that name their buckets, on MinIO", function () {
   it("never take or delete a foreign bucket, and retain the old one when the name changes", async () => {
     await s3.send(new CreateBucketCommand({ Bucket: "theirs" }));
     const photos = { bucketName: "theirs" };
+    assertCode(await stack.fail(["preview"], edited({ photos })), "DataLeftBehind", "shop-photos");
+    await leaveData(stack, "shop-photos", "photos");
     const text = await stack.fail(up, edited({ photos }));
     assertCode(text, "BucketAlreadyExists", "another bucketName");
     await stack.succeed(up, edited({ photos: { bucketName: "shop-pictures", deletionPolicy: "Delete" } }));

@@ -16,7 +16,7 @@ import { createProvider } from "../../../../provider/resources/controller/object
 import { errorText } from "../../../../provider/util/error-text";
 import { s3Client } from "../../../../tools/local/stores/clients";
 import { assertCode, errorWith } from "../../errors";
-import { failedResource, Lifecycle, wire, type Properties } from "../../lifecycle";
+import { leavingData, failedResource, Lifecycle, wire, type Properties } from "../../lifecycle";
 import { beginRun, ctx, inCurrentRun } from "../../run";
 import { assertDenied, assertWorks } from "../../stores/probes";
 import { startControllerEnvironment, type ControllerEnvironment } from "./environment";
@@ -326,7 +326,7 @@ export function describeOperator(operator: "stand-in" | "real"): void {
         await assertWorks(keyOf(state));
       }
 
-      it("says how to take the data along under Delete, and does not warn once the bucket is kept", async () => {
+      it("says how to take the data along under Delete, and does not stop once the bucket is kept", async () => {
         const spec = await setClass("Delete");
         const created = await create(claim(spec));
         await fill(created["bucketName"]);
@@ -346,35 +346,45 @@ export function describeOperator(operator: "stand-in" | "real"): void {
           await refresh(created),
           moved({ ...spec, bucketName: advisedName(error) }),
         );
-        assert.doesNotMatch(lines.join(), /does not copy|takes it over/);
+        assert.doesNotMatch(lines.join(), /takes it over/);
         await assertHasData(state);
       });
 
-      it("says how to get a retained bucket back after the update", async () => {
+      it("stops under Retain, and says how to get the bucket back after a configured move [DATA-019]", async () => {
         const spec = { storageClassName: "safe" };
         const created = await create(claim(spec));
         await fill(created["bucketName"]);
-        const empty = await replace(created, moved(spec));
-        assertWarned("does not copy its data", "revert the change before", "keep StorageClass safe");
+        const error = await replace(created, moved(spec)).then(() => assert.fail(), errorText);
+        assertCode(
+          error,
+          "DataLeftBehind",
+          "The change to name",
+          "revert the change",
+          "keep its StorageClass",
+        );
+        await assertHasData(created);
+        const empty = await leavingData(() => replace(created, moved(spec)));
         assert.ok(!(await hasData(empty["bucketName"])));
-        await assertHasData(await replace(empty, moved({ ...spec, bucketName: advisedName(lines.join()) })));
+        const [, bucketName = assert.fail(error)] = /set bucketName: "(.+?)", and remove/.exec(error) ?? [];
+        await assertHasData(await leavingData(() => replace(empty, moved({ ...spec, bucketName }))));
       });
 
-      it("warns if the same bucketName goes to another class, which may be another store", async () => {
+      it("stops if the same bucketName goes to another class, which may be another store [DATA-019]", async () => {
         const bucketName = `named-${namespace}`;
         const state = await create(claim({ storageClassName: "safe", bucketName }));
         nextRun();
-        await claims.diff(state, moved({ bucketName }));
-        assertWarned("does not copy its data", "keep StorageClass safe");
+        await assert.rejects(
+          claims.diff(state, moved({ bucketName })),
+          errorWith("DataLeftBehind", "storageClassName", "keep its StorageClass"),
+        );
       });
 
-      it("does not warn if the class names the bucket", async () => {
+      it("does not stop if the class names the bucket", async () => {
         const bucketName = `shared-${namespace}`;
         await s3Client(env.store).createBucket({ Bucket: bucketName });
         await fill(bucketName);
         const spec = await setClass("Delete", { bucketName });
         const state = await replace(await create(claim({}, { spec })), { ...moved({}), spec });
-        assert.doesNotMatch(lines.join(), /does not copy/);
         await assertHasData(state);
       });
     });

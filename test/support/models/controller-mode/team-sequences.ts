@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { assertCode } from "../../errors";
+import { leaveDataCommand, printedMove } from "../../leave-data";
 import { bucket as application, minioServer, type Server } from "../../recovery/advice/servers";
 import type { ControllerEnvironment } from "./environment";
 import { endPendingDeletion, pendingDeletion, type Team, type TeamProgram } from "./team";
@@ -67,6 +68,7 @@ export class TeamSession {
   readonly #filled = new Set<string>();
   #otherAccounts: readonly string[] = [];
   #rotations = 0;
+  #leaveData: Record<string, string> = {};
 
   constructor(
     private readonly env: ControllerEnvironment,
@@ -171,7 +173,7 @@ export class TeamSession {
 
   async #up(program: TeamProgram | undefined) {
     const alias = this.sequence.usesAlias ? (program?.name === "photos" ? "images" : "photos") : undefined;
-    const result = await this.team.up(program && { ...program, alias });
+    const result = await this.#upLeavingData(program && { ...program, alias });
     this.#transcript.push(`> up ${JSON.stringify(program)}: ${result.status}`, result.output);
     const claimed = await this.team.claimedBuckets();
     for (const id of await this.#server.ids()) {
@@ -185,6 +187,17 @@ export class TeamSession {
     }
     if (result.status === "succeeded") await this.#checkApplication(program, claimed);
     return result;
+  }
+
+  /** If the update stops because it would leave data behind, the team configures that move and repeats it. */
+  async #upLeavingData(program: TeamProgram | undefined) {
+    const before = await this.team.objects();
+    const result = await this.team.up(program, { leaveData: this.#leaveData });
+    if (!leaveDataCommand.test(result.output)) return result;
+    this.#transcript.push(`> up ${JSON.stringify(program)}: ${result.status}`, result.output);
+    assert.deepEqual([result.status, await this.team.objects()], ["failed", before]);
+    this.#leaveData = { ...this.#leaveData, ...printedMove(result.output) };
+    return this.team.up(program, { leaveData: this.#leaveData });
   }
 
   async #checkApplication(program: TeamProgram | undefined, claimed: readonly string[]): Promise<void> {

@@ -54,8 +54,11 @@ export class Team {
    * Runs `pulumi up`, for an empty program with `undefined`. The timeout is short, because some mistakes end only with
    * it. So a slow machine can cause one too, and the command is then repeated, as that error advises.
    */
-  up(program: TeamProgram | undefined, { refresh = false } = {}): Promise<Result> {
-    return this.run({ command: "up", program: program ? [declarationOf(program)] : [], refresh });
+  up(
+    program: TeamProgram | undefined,
+    options: Pick<Invocation, "refresh" | "leaveData"> = {},
+  ): Promise<Result> {
+    return this.run({ command: "up", program: program ? [declarationOf(program)] : [], ...options });
   }
 
   /** Runs any command or program, and repeats it after a timeout as {@link up} does. */

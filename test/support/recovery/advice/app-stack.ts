@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { ErrorCode } from "../../../../provider/util/errors";
 import { assertCode } from "../../errors";
+import { printedMove } from "../../leave-data";
 import type { Invocation, StackExecutor } from "../../sequences/executors/executor";
 import type { Cluster } from "../../sequences/stores/test-cluster";
 import type { Kind, Secret, Server } from "./servers";
@@ -35,6 +36,12 @@ export class AppStack {
     assert.equal(status, "failed", output);
     assertCode(output, code, advice);
     return advice.exec(output)?.[1] ?? "";
+  }
+
+  /** Expects `DataLeftBehind`, and repeats the update with the move that the error prints. */
+  async leaveData(args: Arguments, options: Options = {}): Promise<string> {
+    const error = await this.fails(args, "DataLeftBehind", /(pulumi config set .*)/, options);
+    return this.up(args, { ...options, leaveData: printedMove(error) });
   }
 
   /** Creates the component, writes data, and returns the id of its bucket or database. */

@@ -1,5 +1,6 @@
 // The tests of a claim that moves to another namespace. Each follows a message as it is printed.
 import assert from "node:assert/strict";
+import { printedMove } from "../../leave-data";
 import type { TestCluster } from "../../sequences/stores/test-cluster";
 import { advised, type ScriptStack } from "./script-stack";
 import { bucket, database, type Kind, type Secret } from "./servers";
@@ -138,18 +139,20 @@ export function describeMoves(model: ClaimModel, setting: Setting): void {
       await assertKeepsData(advisedProgram(to, advised(error, advice)));
     });
 
-    it("gets an empty bucket under Retain, and both messages lead back to the data", async () => {
+    it("gets an empty bucket under Retain only on purpose, and both messages lead back to the data [DATA-019]", async () => {
       await deployWithData(retaining);
-      const output = await stack.up(program(to, retaining));
+      const error = await stack.fails(program(to, retaining));
+      assert.ok(await kind.hasData(await loginIn(from)));
+      const output = await stack.up(program(to, retaining), { leaveData: printedMove(error) });
       assert.equal(await kind.hasData(await loginIn(to)), false);
-      const inputs = advised(advised(output, /new, empty.* To keep using it, (.*)/), advice);
+      const inputs = advised(advised(error, /new, empty.* To keep using the data, (.*)/), advice);
       assert.equal(advised(advised(output, /^Retained .* To use it again, (.*)/m), advice), inputs);
       await stack.up(advisedProgram(to, inputs));
       assert.ok(await kind.hasData(await loginIn(to)));
     });
 
     if (model === objectBucketClaim) {
-      it("keeps a bucket that the claim names, and does not warn of an empty one", async () => {
+      it("keeps a bucket that the claim names, without a stop", async () => {
         const named = 'bucketName: "orders"';
         await deployWithData(`${deleting}, ${named}`);
         assert.doesNotMatch(await stack.fails(program(to, `${deleting}, ${named}`)), advice);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Invocation, StackExecutor } from "../../sequences/executors/executor";
 
-type Options = Pick<Invocation, "refresh" | "exportFails" | "stepFault">;
+type Options = Pick<Invocation, "refresh" | "exportFails" | "stepFault" | "leaveData">;
 
 /** A stack of the simulated engine whose program is JavaScript, with `cosi`, `driver` and `namespace` in scope. */
 export class ScriptStack {
