@@ -48,3 +48,11 @@ export class LeaveData {
     return `To leave the data on purpose, ${reset}run \`${command}\`.`;
   }
 }
+
+/** After a rename, the old claim's objects hold its data, so a new claim can adopt that only in a later update. */
+export function afterRemovingClaim(adoption: string): string {
+  return (
+    "make sure that the old claim's policy in force is Retain, remove the claim from the program and run pulumi up. " +
+    `Then declare it again, and ${adoption}`
+  );
+}

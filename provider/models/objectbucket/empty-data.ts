@@ -1,4 +1,5 @@
 // DATA-019: when an ObjectBucketClaim would get a new, empty bucket.
+import { afterRemovingClaim } from "../../util/leave-data";
 import type { RunContext } from "../../run/context";
 import type { EmptyData } from "../../run/data-moves";
 import { identifyChild } from "../../run/resource-id";
@@ -23,7 +24,8 @@ export function emptyDataOf(claim: ClaimInputs): EmptyData | undefined {
     return undefined;
   const isNamed = nonEmpty(claim.bucketName) !== undefined || claim.naming === "namespaceAndName";
   const name = isNamed ? newBucketName(claim, "") : undefined;
-  return { noun: "bucket", name, namespace, secretName, cluster, adoption };
+  const later = (id: string, oldName?: string) => afterRemovingClaim(adoption(id, oldName));
+  return { noun: "bucket", name, namespace, secretName, cluster, adoption: later };
 }
 
 /** Call if a claim is replaced. If it gets a new, empty bucket, this records that for the bucket's `diff`. */
@@ -39,7 +41,8 @@ export function planNewData(
   if (empty === undefined || containsUnknown([news.namespace, news.name, news.storageClassName, empty.name]))
     return;
   const name = empty.name ?? undefined;
-  if (news.takesBucket && name === known.bucket) return;
+  // An edit that turns adoption on names existing data. A claim that has long had it may be given any name.
+  if (news.takesBucket && (name === known.bucket || (name !== undefined && !olds.takesBucket))) return;
   const program = ctx.steps.of<ClaimInputs>(identifyChild("claim", olds)).inputs ?? news;
   const isSameClass = news.storageClassName === olds.storageClassName;
   const storageClass = program.storageClass ?? (isSameClass ? olds.storageClass : undefined);

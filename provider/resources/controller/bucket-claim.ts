@@ -83,7 +83,8 @@ const model: ControlledKind = {
     policies: ({ bucket }) => [observedPolicy(stringAt(bucket, "spec", "deletionPolicy"))],
     // No claim reuses a bucket by itself: the controller deletes even a static Bucket object along with its claim.
     namesExistingData: (inputs) => existingBucketOf(inputs) !== null,
-    adoption: (id) =>
+    adoption: (id, order) =>
+      (order === "createFirst" ? "make sure that the old claim's policy in force is Retain, " : "") +
       `remove the claim from the program, ask your platform team to create a claim for bucket ${id}, and adopt that ` +
       "claim (docs/teams.md#give-a-team-retained-data)",
     moveAdvice: ({ bucketName: name = "", bucketId = name }, news) => ({

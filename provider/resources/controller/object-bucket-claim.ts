@@ -4,6 +4,7 @@ import { configMapKind, describe, secretKind, type KubernetesObject } from "../.
 import { waitForObject } from "../../kubernetes/wait";
 import { objectBucketClaimKind, objectBucketKind, storageClassKind } from "../../models/objectbucket/kinds";
 import { cephUserKey, readClaim, readObjectBucket } from "../../models/objectbucket/records";
+import { afterRemovingClaim } from "../../util/leave-data";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { observedPolicy } from "../../deletion/decision";
@@ -63,12 +64,12 @@ const model: ControlledKind = {
       return stringAt(news.spec, "bucketName") === olds.bucketName || [olds, news].every(isNameless);
     },
     namesExistingData: isNameless,
-    adoption: (id, order) =>
-      (order === "createFirst"
-        ? "remove the claim from the program and run pulumi up. Then declare it again, "
-        : "") +
-      `keep its StorageClass, set bucketName: ${JSON.stringify(id)}, and remove any generateBucketName ` +
-      "(docs/claims-reference.md#move-a-claim)",
+    adoption(id, order) {
+      const edit =
+        `keep its StorageClass, set bucketName: ${JSON.stringify(id)}, and remove any generateBucketName ` +
+        "(docs/claims-reference.md#move-a-claim)";
+      return order === "createFirst" ? afterRemovingClaim(edit) : edit;
+    },
     moveAdvice({ resource, spec, bucketName = "", objectBucketName: objectBucket = "" }) {
       const storageClass = `StorageClass ${String(spec["storageClassName"])}`;
       const isGenerated = !isAppBucketUrn(resource) && stringAt(spec, "generateBucketName") !== null;

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
 import { isRecord, isUnknown, sameValue, secretValues, withoutNulls } from "../../util/values";
+import { afterRemovingClaim } from "../../util/leave-data";
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
 import { requireNoController } from "../../kubernetes/controller-conflict";
@@ -185,7 +186,9 @@ export function createProvider(ctx: RunContext) {
     emptyData({ programClaim: claim, kind, namespace, kubernetes: cluster }) {
       const adoption = claim && modelNamed(claim.model).advice.adoption;
       const noun = kind.kind === "BucketClaim" ? "bucket" : "database";
-      return adoption && { noun, name: claim.bucketName, namespace, cluster, adoption };
+      if (adoption === undefined) return undefined;
+      const later = (id: string, name = id) => afterRemovingClaim(adoption(id, name));
+      return { noun, name: claim?.bucketName, namespace, cluster, adoption: later };
     },
 
     diff(_id, olds, news) {

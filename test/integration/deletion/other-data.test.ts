@@ -10,6 +10,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
   const { up, failingUp, leave, stoppedMove, preview, secret } = useReviewedStack();
   const quick = { skipPreview: true };
   const first = { name: "first" };
+  const removal = "remove the claim from the program and run pulumi up. Then declare it again";
 
   /** Deploys the resource "first" and writes data. @returns Its bucket or database. */
   async function deploy(consumer: Consumer): Promise<string> {
@@ -149,6 +150,8 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     const [, bucketName] =
       /\[DataLeftBehind\].* ignores it.* bucketName: "(.+?)" and onExistingBucket: "adopt"/.exec(output) ??
       [];
+    assert.ok(output.includes(removal), output);
+    await up([], quick);
     const repair = await up(program("second", { bucketName, onExistingBucket: "adopt" }, aliased));
     assert.deepEqual([await bucket.hasData(await secret("second")), await repair.moves()], [true, []]);
 
@@ -189,6 +192,8 @@ describe("a workload that gets other data under Retain, with a simulated engine 
         assert.equal(await hasData(consumer), false);
         const [, advised = ""] =
           /\[DataLeftBehind\] .* ignores it.* existing\w+Id: "(.+?)"/.exec(output) ?? [];
+        assert.equal(output.includes(removal), !type.startsWith("App"));
+        if (output.includes(removal)) await up([], quick);
         assert.doesNotMatch((await up(consumer.adopting(aliased, advised), quick)).output, /no effect/);
         assert.deepEqual([await idIn(consumer), await hasData(consumer)], [id, true]);
       });
@@ -251,11 +256,11 @@ describe("a workload that gets other data under Retain, with a simulated engine 
       assert.match((await unchanged.review()).out, /no findings[^]*no changes/);
 
       await up([...app.program(third), namesake], quick);
-      const removal = await up(app.program(third));
-      assert.deepEqual([await hasData(app), await removal.moves()], [true, []]);
+      const removed = await up(app.program(third));
+      assert.deepEqual([await hasData(app), await removed.moves()], [true, []]);
       const fourth = { name: "fourth", options: { aliases: [first, renamed, { name: "third" }] } };
       const replaced = await leave(app.program({ ...fourth, args: { parameters: { versioning: "true" } } }));
-      assert.doesNotMatch(removal.output + replaced.output + (await replaced.review()).out, /no effect/);
+      assert.doesNotMatch(removed.output + replaced.output + (await replaced.review()).out, /no effect/);
     });
   });
 });

@@ -16,6 +16,7 @@ import { hasAccount, rememberAccount } from "../../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../../lifecycle/bucket-lifecycle";
 import type { DeletePlan } from "../../../lifecycle/model";
 import { rejectLateAlias } from "../../../pulumi/late-alias";
+import { afterRemovingClaim } from "../../../util/leave-data";
 import { rejectDeletionByRevert } from "../../../pulumi/reverted-rename";
 import { maskParameters } from "../../../pulumi/secret-input";
 import type { RunContext } from "../../../run/context";
@@ -150,9 +151,10 @@ async function decideByProgram(
   const { bucketId, name, driver } = outputs;
   if (action === "retain" && reason !== "inUse" && bucketId !== null && outputs.bucketMissing !== true) {
     const data = { noun: dataNoun(driver), names: [bucketId, name] as const };
+    const edit = adoptionAdvice(ctx, outputs, bucketId);
     await rejectLateAlias(ctx, declaredUrn(outputs), {
       ...data,
-      adoption: adoptionAdvice(ctx, outputs, bucketId),
+      adoption: outputs.objects?.claim ? afterRemovingClaim(edit) : edit,
     });
   }
   return decision;

@@ -637,7 +637,7 @@ describe("controller mode with a stand-in controller", function () {
       { name: String(state["bucketName"]) },
       { spec: { deletionPolicy: "Delete" } },
     );
-    assert.deepEqual((await claims.diff(state, claim())).replaces, ["spec"]);
+    assert.deepEqual((await leavingData(() => claims.diff(state, claim()))).replaces, ["spec"]);
     await assert.rejects(claims.delete(state), errorWith("DataProtected"));
   });
 
@@ -692,7 +692,7 @@ describe("controller mode with a stand-in controller", function () {
     nextRun();
     await claims.check({}, claim());
     assert.equal((await plan()).changes, false);
-    await claims.diff(state, claim());
+    await leavingData(() => claims.diff(state, claim()));
     assert.deepEqual((await plan()).replaces, ["claimUid"]);
   });
 

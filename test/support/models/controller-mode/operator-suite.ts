@@ -395,7 +395,7 @@ export function describeOperator(operator: "stand-in" | "real"): void {
       await fill(bucketName);
       const state = await create(claim(await setClass("Delete", { bucketName })));
       nextRun();
-      assert.deepEqual((await claims.diff(state, claim())).replaces, ["spec"]);
+      assert.deepEqual((await leavingData(() => claims.diff(state, claim()))).replaces, ["spec"]);
       await claims.delete(state);
       await assertDenied(keyOf(state));
       assert.ok(await hasData(bucketName));
