@@ -785,7 +785,7 @@ describe("controller mode with a stand-in controller", function () {
       access(
         {
           rotation: { trigger, waitSeconds: 0 },
-          workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app" },
+          workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app", restartWorkloads: false },
         },
         className,
       );
@@ -803,7 +803,9 @@ describe("controller mode with a stand-in controller", function () {
 
   it("keeps a key that a Pod uses under --replace, until the Pod has finished [DATA-015]", async () => {
     await create(claims, claim());
-    const program = access({ workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app" } });
+    const program = access({
+      workloadSecret: { kubernetes: { kubeconfig }, namespace, name: "app", restartWorkloads: false },
+    });
     const state = await create(accesses, program);
     const key = await env.key(namespace, "creds");
     await env.client.create(secretKind, { metadata: { namespace, name: "app" }, stringData: { ...key } });
