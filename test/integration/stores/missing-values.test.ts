@@ -26,7 +26,8 @@ describe("a value that goes missing, on MinIO", () => {
   it("stops an expiry that loses its filter before any write, until the rule has a new id", async () => {
     await up([app(expiry({ prefix: "tmp/" }))]);
     const before = await store().view("photos");
-    const edited = { ...expiry({ prefix: missing }), deletionPolicy: "Delete" };
+    assertCode(await failingUp([source, app(expiry({ prefix: missing }))]), "MissingOutput", "prefix");
+    const edited = { ...expiry(), deletionPolicy: "Delete" };
     assertCode(await failingUp([source, app(edited)]), "DataProtected", "photos", '"tmp"', "new id");
     assertCode(await failingUp([source, app(edited)], { skipPreview: true }), "DataProtected");
     assert.deepEqual(await store().view("photos"), before);
@@ -56,18 +57,19 @@ describe("a value that goes missing, on MinIO", () => {
   const narrow = { prefix: "data/", accessMode: "ro" };
   const gains = /warning: access photos: .*rights to: write; access the whole bucket; delete objects/;
 
-  it("names the rights that a key gains in the update", async () => {
+  it("stops a key whose limits go missing, and names the rights that it gains without them", async () => {
     await up([app(narrow)]);
-    assert.match(await up([source, app({ prefix: missing, accessMode: missing })]), gains);
+    assertCode(await failingUp([source, app({ prefix: missing, accessMode: missing })]), "MissingOutput");
+    assert.match(await up([app({ prefix: "", accessMode: "rw" })]), gains);
     assert.doesNotMatch(await up([app(narrow)]), /gains/);
   });
 
-  it("names them under --replace", async () => {
+  it("names those rights under --replace", async () => {
     await up([app(narrow)]);
     assert.match(await up([app({})], { replace: ":BucketAccess::photos" }), gains);
   });
 
-  it("names them for a claim's access that gets another class", async () => {
+  it("names those rights for a claim's access that gets another class", async () => {
     const program = (name: string, parameters: object) => [
       { type: "objectstorage.BucketClass", name: "class", args: { driver } },
       {
