@@ -8,8 +8,6 @@ import { isBundledPostgresDriver } from "../../deployment/identity";
 import { declaresOtherAddress } from "../../driver/other-address";
 import { addressOfStore } from "../../store/store-match";
 
-export { declaresOtherAddress };
-
 interface StoredDriver {
   readonly driver: DriverReference;
   /** The endpoint in `driver` is not secret. */

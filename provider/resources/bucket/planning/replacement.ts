@@ -25,7 +25,7 @@ import {
   type BucketOutputs,
   type StoredBucket,
 } from "../state";
-import { declaresOtherAddress } from "../checking/store-name";
+import { declaresOtherAddress } from "../../driver/other-address";
 
 interface Replacement {
   /** The changed inputs, or the resource option, that cause the replacement. */
