@@ -6,7 +6,7 @@ const REMEMBERED_MS = 15 * 60_000;
 interface Choice {
   readonly secret: string;
   /** The calls that have used it. Their retries have the same IDs. */
-  readonly calls: Set<string>;
+  readonly calls: Set<string | undefined>;
   usedAt: number;
   /** A call has succeeded, so a workload may have the secret. */
   isIssued: boolean;
@@ -28,10 +28,10 @@ export class GrantSecrets {
     for (const [name, { usedAt }] of this.#choices)
       if (now - usedAt > REMEMBERED_MS) this.#choices.delete(name);
     const earlier = this.#choices.get(account);
-    const isRetry = earlier !== undefined && (!earlier.isIssued || earlier.calls.has(call ?? ""));
+    const isRetry = earlier !== undefined && (!earlier.isIssued || earlier.calls.has(call));
     const choice = isRetry
       ? earlier
-      : { secret: this.random(), calls: new Set<string>(), usedAt: now, isIssued: false };
+      : { secret: this.random(), calls: new Set<string | undefined>(), usedAt: now, isIssued: false };
     choice.usedAt = now;
     if (call !== undefined) choice.calls.add(call);
     this.#choices.set(account, choice);

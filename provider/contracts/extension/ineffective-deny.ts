@@ -40,6 +40,7 @@ function mayLimit(denial: PolicyStatement, allowed: PolicyStatement): boolean {
     return textsIn(denial[key]).some((text) => patterns.some((other) => mayOverlap(patternOf(text), other)));
   };
   return (
+    // Equivalent mutant: `"Allow"` to `""`, because every effect but Deny counts as one that allows.
     isPublic({ ...denial, Effect: "Allow" }) &&
     share("Action", (action) => action.toLowerCase()) &&
     share("Resource", objectPattern)
@@ -48,13 +49,13 @@ function mayLimit(denial: PolicyStatement, allowed: PolicyStatement): boolean {
 
 /** A policy can name only its own bucket, so this drops the name. MinIO takes `bucket/*` to include the bucket itself. */
 function objectPattern(resource: string): string {
+  // Equivalent mutant: `""` to `"Stryker was here!"`, because a split has at least one part.
   const [name = "", ...path] = resource.split("/");
-  // A policy variable has a value only during a request.
-  return name.includes("*") ? "*" : path.join("/").replace(/\$\{.*/s, "*");
+  return name.includes("*") ? "*" : path.join("/");
 }
 
-/** Compares two patterns up to their first wildcards. */
+/** Compares two patterns up to their first wildcards or policy variables. */
 function mayOverlap(one: string, other: string): boolean {
-  const startOf = (pattern: string) => pattern.replace(/[*?].*/s, "*");
+  const startOf = (pattern: string) => pattern.replace(/([*?]|\$\{).*/s, "*");
   return matchesPattern(startOf(one), startOf(other)) || matchesPattern(startOf(other), startOf(one));
 }

@@ -18,7 +18,7 @@ describe("a Deny statement that the store does not apply to keys [DATA-012]", ()
     for (const product of ["Ceph", "RustFS", "Amazon S3", undefined] as const)
       assert.equal(ineffectiveDeny(product, policy(deny), []), undefined);
     assert.ok(isRejected({ ...allow, Principal: { AWS: "auditor" } }, deny));
-    assert.ok(!isRejected(allow));
+    assert.ok(!isRejected({ ...allow, Principal: { AWS: "auditor" } }));
     assert.ok(!isRejected());
   });
 
