@@ -14,6 +14,7 @@ import {
 } from "../../../support/models/controller-mode/environment";
 import { OwnTemporaryFolder } from "../../../support/programs/leftovers";
 import { assertCode } from "../../../support/errors";
+import { runPrintedCommand } from "../../../support/leave-data";
 import { KillableCommand } from "../../../support/recovery/kills/killable-command";
 import { Stack } from "../../../support/stack";
 import { assertDenied, assertWorks } from "../../../support/stores/probes";
@@ -114,6 +115,7 @@ new cosi.AppBucket("web", { namespace: "${namespace}", bucketClassName: "safe", 
     const stack = await createStack(program("before"));
     await stack.succeed(["up", "--yes", "--skip-preview"]);
     stack.write(program("after"));
+    await runPrintedCommand(stack, await stack.fail(["preview"]));
     await stack.succeed(["up", "--yes", "--skip-preview"]);
     await assertWorks(await env.key("after", "web-cosi"));
     await stack.succeed(["destroy", "--yes", "--skip-preview"]);
