@@ -230,7 +230,7 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
     assertCode(stop, "DataLeftBehind", `from the database ${name} to a new, empty one`);
     await up(replacing, { leaveData: printedMove(stop) });
     const output = await up({ parameters }, { refresh: true });
-    assert.match(output, new RegExp(`returns workloads to the earlier deployment ${name}`));
+    assert.match(output, new RegExp(`returns workloads to the earlier database ${name}`));
     assert.doesNotMatch(output, /empty/);
     await stack.settings();
   });
