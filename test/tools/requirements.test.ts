@@ -20,6 +20,6 @@ describe("requirement IDs in test titles", () => {
   });
 
   it("cover every data-protection rule without test:full", () => {
-    assert.match(report, /^data-protection\.md: 18 of 18 covered(.*\n){4} {2}test:full adds 0:/m);
+    assert.match(report, /^data-protection\.md: 19 of 19 covered(.*\n){4} {2}test:full adds 0:/m);
   });
 });

@@ -9,7 +9,7 @@ import { forEachContract } from "../../../support/contracts-under-test";
 import { driverName } from "../../../support/cosi-v1alpha1";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
+import { configureMoves, beginRun, closeConnections } from "../../../support/run";
 import { driverProvider } from "../../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
@@ -76,6 +76,7 @@ forEachContract("the reference to a driver", (contract) => {
 
     it(`shows in the preview that ${what} is replaced for a Driver that will be created elsewhere ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const olds = await make();
+      configureMoves({ [String(olds["name"])]: "photos" });
       const { endpoint } = other;
       const started = { endpoint: undefined, command: ["driver"], environment: { KEY: unknown } };
       for (const changes of [
@@ -123,6 +124,7 @@ forEachContract("the reference to a driver", (contract) => {
 
     it(`shows in the preview that ${what} is replaced for another Driver, which is updated in the same run ${ids("[GRPC-016]", "[DEP-018]")}`, async () => {
       const olds = await make();
+      configureMoves({ [String(olds["name"])]: "photos" });
       const state = (seed: unknown): Properties => ({
         ...reference,
         ...{ endpoint: other.endpoint, logicalName: "other", demandedDriverName: null },

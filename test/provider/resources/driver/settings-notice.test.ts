@@ -13,7 +13,11 @@ const recorded = { driverName: "store.example.com", seed: "00112233445566778899a
 async function runProgram(stored: Properties, declared: Properties) {
   beginRun();
   const bucket = { type: "Bucket", name: "photos", args: { driver: { $resource: "store" } } };
-  const run = new ProgramRun("test", [{ type: "Driver", name: "store", args: declared }, bucket], false);
+  const run = new ProgramRun(
+    "test",
+    { program: [{ type: "Driver", name: "store", args: declared }, bucket] },
+    false,
+  );
   const order: string[] = [];
   while (!run.hasFinished) {
     const next = await run.next();
