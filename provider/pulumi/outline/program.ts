@@ -74,7 +74,8 @@ class Program {
     const knownUrns = async (resource: pulumi.Resource) =>
       (await this.#urns.urnsOf(resource, peek)).filter((urn) => urn !== undefined);
     const consumers = this.#consumersOf(data);
-    // The Secret that an app component writes is named by its arguments. Any other name may derive from this data, and wait for it.
+    // The Secret that an app component writes is named by its arguments. Any other name may derive from this data,
+    // and wait for it.
     const isApp = typeToken(data).startsWith("cosi:index:App");
     const secrets = [data, ...consumers.filter((each) => !this.#data.has(each))].flatMap((owner) =>
       (this.#secrets.get(owner) ?? []).map((secret) =>

@@ -75,7 +75,7 @@ interface DriverCodes {
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
-  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name, or the name in one of its aliases. That includes an [alias that came too late](recovery-reference.md#an-alias-that-comes-too-late). Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
+  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name, or the name in one of its aliases. Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
   RetainedData: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
