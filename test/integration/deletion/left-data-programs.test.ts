@@ -36,7 +36,11 @@ describe("an update that would move an application to empty data, on real server
         },
       );
     });
-    afterEach(() => stack.remove());
+    afterEach(async () => {
+      await stack.remove();
+      const selector = "fieldSelector=metadata.name%3Dweb";
+      await cluster().issuer.send("DELETE", `/api/v1/namespaces/${namespace}/configmaps?${selector}`);
+    });
 
     /** The workload is a ConfigMap with the name of its bucket. */
     const bucketOfWorkload = async () => stringAt(await read("configmaps/web"), "data", "bucket");

@@ -155,7 +155,8 @@ describe("Pulumi's host of dynamic providers", () => {
     assert.deepEqual(await shown(accessInputs(), rotation), ["name", "rotation"]);
     assert.equal(await shown(ofClass, { ...rotation, parameters: { a: "2" } }), "all");
     assert.deepEqual(await shown(bucketInputs(), unprotected), ["protectData"]);
-    assert.equal(await shown(bucketInputs({ logicalName: "replaced" }), { parameters: { a: "1" } }), "all");
+    const disposable = { logicalName: "replaced", deletionPolicy: "Delete", ...unprotected };
+    assert.equal(await shown(bucketInputs(disposable), { parameters: { a: "1" } }), "all");
     assert.equal(
       await shown(bucketInputs({ logicalName: "forced", __replacesOnChanges: true }), unprotected),
       "all",

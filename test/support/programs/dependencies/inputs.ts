@@ -93,6 +93,7 @@ const inPlace: Readonly<Record<string, string>> = {
   extensions: 'from([], ["pg_trgm"])',
   connectionLimit: "from(10, 20)",
   dropOnDelete: "from(false, true)",
+  ownsDatabase: "from(false, true)",
   subjects,
   viewers: subjects,
   driverName: "from(driver.driverName)",

@@ -18,7 +18,7 @@ export const holderSequences: Readonly<Record<string, Case>> = {
   "restart a Deployment by default, after a trigger, a narrowing, a schedule and a move": staging(
     `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain; change-trigger of=a; up
     change-mode slot=a mode=ro; up; wait hours=25; up; change-bucket slot=a bucket=logs; up`,
-    "succeeded 0, succeeded 0, succeeded 0, succeeded 0",
+    "succeeded 0, succeeded 0, succeeded 0, failed 0, succeeded 0",
   ),
   "restart the Deployments of a database and of its reader by default": staging(
     `toggle-database; ${app}; start-pods of=database kind=plain; start-pods of=reader kind=sidecar
