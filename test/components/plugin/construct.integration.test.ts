@@ -421,7 +421,7 @@ describe("the plugin's components", () => {
         /^\[PluginUnreachable\] /,
       );
       assert.deepEqual((await unlinked.check(bucket, { driver: reference })).failures, []);
-      assert.match(engine.logs.pop()?.message ?? "", /Set TMPDIR/);
+      assert.match(takeWarnings().join(), /Set TMPDIR/);
     } finally {
       await Promise.all([homeless.kill(), unlinked.kill()]);
     }

@@ -38,6 +38,10 @@ describe("the S3 driver as a process", () => {
     folders.remove();
   });
 
+  /** The driver reads a bucket's tags before it creates the bucket, and its lifecycle rules afterwards. */
+  const missing = (url: string) =>
+    storeError(404, url.includes("lifecycle") ? "NoSuchLifecycleConfiguration" : "NoSuchBucket");
+
   async function start() {
     const started = await startDriver(folders.socket, { env, workFolder: folders.workFolder });
     running.push(started.driver);
@@ -49,12 +53,8 @@ describe("the S3 driver as a process", () => {
       ["s3.one.test", "eu-test-1"],
       ["s3.two.test", "eu-test-2"],
     ] as const) {
-      store.answer = ({ method, action }) =>
-        action !== undefined
-          ? iamOk(action)
-          : method === "GET"
-            ? storeError(404, "NoSuchBucket")
-            : { status: 200, body: "" };
+      store.answer = ({ method, url, action }) =>
+        action !== undefined ? iamOk(action) : method === "GET" ? missing(url) : { status: 200, body: "" };
       env = { ...env, S3_DRIVER_NAME: name, AWS_REGION: region };
       const { driver, client } = await start();
       assert.deepEqual(await client.getInfo(), { name });
@@ -69,12 +69,10 @@ describe("the S3 driver as a process", () => {
   it("finishes every step of a create whose caller hung up [GRPC-057]", async () => {
     const { driver, client } = await start();
     const asked = new Promise<void>((resolve) => {
-      store.answer = async ({ method, action }) => {
+      store.answer = async ({ method, url, action }) => {
         resolve();
         await new Promise((done) => setTimeout(done, 100));
-        return action === undefined && method === "GET"
-          ? storeError(404, "NoSuchBucket")
-          : iamOk(action ?? "");
+        return action === undefined && method === "GET" ? missing(url) : iamOk(action ?? "");
       };
     });
     const before = store.requests.length;
@@ -89,6 +87,7 @@ describe("the S3 driver as a process", () => {
         "CreateUser",
         "TagUser",
         "PUT /photos/",
+        "GET /photos/?lifecycle=",
         "PUT /photos/?tagging=",
         "DeleteUser",
       ],

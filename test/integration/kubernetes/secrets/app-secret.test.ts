@@ -299,9 +299,12 @@ describe("the Secret of an AppBucket", function () {
         `use it: Pod ${inputs.namespace}/late.`,
         backup().name,
       );
+      // Each attempt restores the backup and then writes the key again, which advances the time of the last write.
+      const undated = (all: typeof adopted) =>
+        all.map((each) => ({ ...each, annotations: { ...each.annotations, "pulumi-cosi/written-at": "" } }));
       for (let attempt = 0; attempt < 2; attempt += 1) {
         await assert.rejects(remove(outputs), namesOnlyLate);
-        assert.deepEqual(await secrets(), adopted);
+        assert.deepEqual(undated(await secrets()), undated(adopted));
       }
       await edit({ data: (await kube.client.get(secretKind, backup()))?.["data"] });
       await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
