@@ -151,8 +151,9 @@ export function upgradesWithProvider(
   });
 
   it("stops before it revokes a key that waits for a Pod in the shell's cluster", async () => {
-    const program = (accessMode: string) => outside() + app({ accessMode });
-    await release(program("rw"));
+    // That release restarted nothing by default, and let the key wait.
+    const released = (accessMode: string) => outside() + app({ accessMode, restartWorkloads: false });
+    await release(released("rw"));
     const former = await keyIn(east);
     const containers = [{ name: "job", image: "fake", envFrom: [{ secretRef: { name: "photos" } }] }];
     await east.kubelet.addPod({ namespace, name: "job", spec: { containers } });
@@ -162,8 +163,8 @@ export function upgradesWithProvider(
       { namespace, name: "job" },
       { containerStatuses: [{ name: "job", state }] },
     );
-    assertCode(await release(program("ro")), "OldKeyValid");
-    await stops(program("ro"), "ClusterChanged");
+    assertCode(await release(released("ro")), "OldKeyValid");
+    await stops(outside() + app({ accessMode: "ro" }), "ClusterChanged");
     await assertWorks(former);
   });
 

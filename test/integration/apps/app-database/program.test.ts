@@ -118,7 +118,7 @@ describe("an AppDatabase, with the Pulumi CLI and PostgreSQL [DATA-015]", functi
   it("rotates under protect, and the new role reads and alters the tables of the old one", async () => {
     writeWithChart(2);
     assert.match(await upFails(), /error: \[OldKeyInUse\].*shop\/bare/);
-    await cluster().client.delete(podKind, { namespace: "shop", name: "bare" });
+    await cluster().client.patchStatus(podKind, { namespace: "shop", name: "bare" }, { phase: "Succeeded" });
     await stack().up();
     const now = await observe();
     assert.equal(now.uid, first.uid);
