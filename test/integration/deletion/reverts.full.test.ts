@@ -39,7 +39,9 @@ ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
         edit({ name: "pictures", aliases: ["photos"], fails: true });
         assert.match(await stack.fail(up), /the rollout failed/);
         edit({});
-        assertCode(await stack.fail(up), "ForeignObject", 'add aliases: [{ name: "pictures" }]');
+        // An ObjectBucketClaim has a Secret, which shows the rename before its object does.
+        const code = claimType.startsWith("objectbucket") ? "DataLeftBehind" : "ForeignObject";
+        assertCode(await stack.fail(up), code, 'add aliases: [{ name: "pictures" }]');
         // This would be the revert if "images" had been its name in between.
         edit({ name: "images", aliases: ["photos"] });
         assertCode(await stack.fail(["preview"]), "DataProtected", 'add aliases: [{ name: "pictures" }]');

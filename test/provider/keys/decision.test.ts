@@ -3,6 +3,7 @@ import fc from "fast-check";
 import {
   decideByEvidence,
   decideRevoke,
+  isUrgent,
   type KeyEvidence,
   type RevokeCause,
   type RevokeFacts,
@@ -17,6 +18,11 @@ const staying = { ...none, staying: ["web"] };
 
 describe("the decision to revoke a key [DATA-015]", () => {
   const causes = ["routine", "trigger", "narrowing", "move", "removal", "reissue"] as const;
+
+  it("is urgent if the key may have leaked, or opens more than the program allows", () => {
+    assert.deepEqual(causes.filter(isUrgent), ["trigger", "narrowing", "move"]);
+  });
+
   /** The decision as `action:reason`: first for most causes, then for those that differ. */
   type Row = [string, Partial<RevokeFacts>, string, Partial<Record<RevokeCause, string>>?];
   const removes = { removal: "revoke" };

@@ -3,6 +3,7 @@ import type { DriverReference } from "../../../provider/driver/reference";
 import type { RevokeFacts } from "../../../provider/keys/decision";
 import {
   failsForHolders,
+  fateOfBuckets,
   limitsOf,
   restartScopeOf,
   secretsOf,
@@ -253,4 +254,33 @@ describe("what the cause of a replacement means for the Pods of an app component
       assert.equal([cause, ...flags.flatMap(([name, isSet]) => (isSet ? name : []))].join(" "), expected);
     });
   }
+});
+
+describe("the other facts of a revoke [DATA-015]", () => {
+  const triggered = { rotation: { trigger: 1 } };
+
+  it("call only a key from a later state newer", () => {
+    const factOf = (isNewer: boolean) => {
+      const found = key("found", { untracked: { bucketId: "photos", lineage: "first", isNewer } });
+      return situationFacts(replacedBy({}, {}, { key: found }), rotatedAt).isNewer;
+    };
+    assert.deepEqual([factOf(true), factOf(false)], [true, undefined]);
+    assert.equal(situationFacts(replacedBy({}), rotatedAt).isNewer, undefined);
+  });
+
+  it("fail only a delete for its holders, and none with restartWorkloads: false", () => {
+    const withOption = (restartWorkloads: boolean | undefined) =>
+      ({ declaredSecret: { restartWorkloads } }) as Partial<Situation>;
+    assert.equal(failsForHolders(replacedBy(triggered, {}, withOption(undefined))), true);
+    assert.equal(failsForHolders(replacedBy(triggered, {}, withOption(false))), false);
+    assert.equal(
+      failsForHolders(ownKey("create", old, entry("new", triggered), withOption(undefined))),
+      false,
+    );
+  });
+
+  it("keep the buckets that the successor has too", () => {
+    assert.equal(fateOfBuckets(replacedBy({})), "kept");
+    assert.equal(fateOfBuckets(replacedBy({ buckets: ["videos", "photos"] })), "replaced");
+  });
 });
