@@ -304,7 +304,19 @@ describe("the Secret of an AppBucket", function () {
         all.map((each) => ({ ...each, annotations: { ...each.annotations, "pulumi-cosi/written-at": "" } }));
       for (let attempt = 0; attempt < 2; attempt += 1) {
         await assert.rejects(remove(outputs), namesOnlyLate);
-        assert.deepEqual(undated(await secrets()), undated(adopted));
+        const now = await secrets();
+        assert.deepEqual(undated(now), undated(adopted));
+        for (const [index, { annotations }] of now.entries()) {
+          const [was, is] = [adopted[index]?.annotations, annotations].map(
+            (all) => all?.["pulumi-cosi/written-at"],
+          );
+          if (was === undefined) assert.equal(is, undefined);
+          else
+            assert.ok(
+              is !== undefined && is >= was && Date.parse(is) <= Date.now(),
+              `${was} became ${String(is)}`,
+            );
+        }
       }
       await edit({ data: (await kube.client.get(secretKind, backup()))?.["data"] });
       await kube.client.patchStatus(podKind, pod, { phase: "Succeeded" });
