@@ -20,7 +20,7 @@ export interface Selection {
 }
 
 const AFFECTS_ALL =
-  /^(package(-lock)?\.json|tsconfig.*\.json|\.mocharc\.json|proto\/.*|tools\/setup\/((build-package|bundle-kubeconfig)\.ts|load-typescript\.cjs|preload\/.*)|test\/support\/(no-.*|child-preload\.ts))$/;
+  /^(package(-lock)?\.json|tsconfig.*\.json|\.mocharc\.json|proto\/.*|tools\/setup\/((build-package|bundle(-.*)?)\.ts|load-typescript\.cjs|preload\/.*)|test\/support\/(no-.*|child-preload\.ts))$/;
 
 const PACKAGE = /^(index\.ts|core\.ts|provider\/|components\/)/;
 

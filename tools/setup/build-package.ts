@@ -2,6 +2,7 @@ import { chmod, copyFile, cp, mkdir, readFile, readdir, rename, rm, writeFile } 
 import { dirname, extname, join } from "node:path";
 
 import { bundleKubeconfig } from "./bundle-kubeconfig";
+import { bundleLibraries } from "./bundle-libraries";
 import { contentHash, filesBelow } from "./content-hash.mjs";
 import { withLock } from "./lock.mjs";
 import { lastLines, runChild } from "./run-child.mjs";
@@ -22,14 +23,16 @@ const SOURCES = [
   "package.json",
   "package-lock.json",
   "tools/setup/build-package.ts",
+  "tools/setup/bundle.ts",
   "tools/setup/bundle-kubeconfig.ts",
+  "tools/setup/bundle-libraries.ts",
 ];
 const OUTPUTS = ["gen", "dist"];
 /** Folders whose non-TypeScript files are copied into the package. */
 const ASSET_FOLDERS = ["provider", "components", "drivers", "gen"];
 const ASSET_EXTENSIONS = new Set([".json", ".yaml", ".yml", ".binpb"]);
-/** Precompiled files. */
-const BUNDLE = join("gen", "kubeconfig");
+/** Folders of precompiled libraries, and the functions that write them. */
+const BUNDLES = { "gen/kubeconfig": bundleKubeconfig, "gen/libraries": bundleLibraries };
 
 /**
  * Generates gen/ from proto/ and compiles the package to dist/, unless both are up to date. Builds of one checkout
@@ -85,7 +88,7 @@ async function generate(root: string): Promise<void> {
     await mkdir(dirname(image), { recursive: true });
     await runTool(root, "buf", ["build", join("proto", contract), "-o", image]);
   }
-  await bundleKubeconfig(root, join(partial, BUNDLE));
+  for (const [folder, bundle] of Object.entries(BUNDLES)) await bundle(root, join(partial, folder));
   await replaceFolder(join(partial, "gen"), join(root, "gen"));
   await rm(partial, { recursive: true, force: true });
 }
@@ -97,7 +100,8 @@ async function compile(root: string): Promise<void> {
   try {
     await runTool(root, "tsc", ["-p", "tsconfig.build.json", "--outDir", partial]);
     await copyAssets(root, partial);
-    await cp(join(root, BUNDLE), join(partial, BUNDLE), { recursive: true });
+    for (const folder of Object.keys(BUNDLES))
+      await cp(join(root, folder), join(partial, folder), { recursive: true });
     await makeProgramsExecutable(root, partial);
     await replaceFolder(partial, join(root, "dist"));
   } finally {

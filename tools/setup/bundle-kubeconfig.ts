@@ -1,7 +1,4 @@
-import { mkdir, readFile, readdir, writeFile } from "node:fs/promises";
-import { isBuiltin } from "node:module";
-import { join } from "node:path";
-import { build, type Plugin } from "esbuild";
+import { writeBundle } from "./bundle";
 
 /**
  * `load` reads YAML as kubectl does: only the first document counts, and the last value of a key wins, even if that value
@@ -42,64 +39,7 @@ const leftOut: readonly (readonly [file: RegExp, names: readonly string[]])[] = 
  * Bundles the kubeconfig and authentication code of @kubernetes/client-node, with its dependencies and their
  * licenses. The whole library is 65 MB, and loading it would add a second of CPU time to every Pulumi
  * command.
- *
- * @param folder - Receives `index.js`, `index.d.ts` and `LICENSES.txt`.
  */
-export async function bundleKubeconfig(root: string, folder: string): Promise<void> {
-  const { metafile } = await build({
-    stdin: { contents: entry, resolveDir: root, sourcefile: "kubeconfig.js" },
-    absWorkingDir: root,
-    outfile: join(folder, "index.js"),
-    bundle: true,
-    platform: "node",
-    format: "cjs",
-    target: "node22",
-    metafile: true,
-    legalComments: "none",
-    // Node.js keeps module source in memory, at two bytes per character if any character is outside Latin-1.
-    minifyWhitespace: true,
-    minifySyntax: true,
-    logLevel: "error",
-    plugins: [leaveOut],
-  });
-  await mkdir(folder, { recursive: true });
-  await writeFile(join(folder, "index.d.ts"), types);
-  await writeFile(join(folder, "LICENSES.txt"), await licences(root, Object.keys(metafile.inputs)));
-}
-
-const leaveOut: Plugin = {
-  name: "leave-out",
-  setup: (bundler) => {
-    for (const [filter, names] of leftOut) {
-      const contents = names.map((name) => `export const ${name} = undefined;`).join("\n");
-      bundler.onLoad({ filter }, () => ({ contents, loader: "js" }));
-    }
-    // Under a name that no package can have.
-    bundler.onResolve({ filter: /^[a-z]/ }, ({ path }) =>
-      isBuiltin(path) ? { path: path.replace(/^(node:)?/, "node:"), external: true } : undefined,
-    );
-  },
-};
-
-/** The license of each bundled package. */
-async function licences(root: string, inputs: readonly string[]): Promise<string> {
-  const folders = [...new Set(inputs.flatMap(packageFolder))].filter((folder) => !folder.endsWith("/undici"));
-  const texts = await Promise.all(folders.sort().map((folder) => licence(join(root, folder))));
-  return texts.join(`\n${"-".repeat(80)}\n\n`);
-}
-
-function packageFolder(input: string): string[] {
-  const folder = /^(?:.*\/)?node_modules\/(?:@[^/]+\/)?[^/]+/.exec(input)?.[0];
-  return folder === undefined ? [] : [folder];
-}
-
-async function licence(folder: string): Promise<string> {
-  const { name, version, license } = JSON.parse(await readFile(join(folder, "package.json"), "utf8")) as {
-    name: string;
-    version: string;
-    license: string;
-  };
-  const file = (await readdir(folder)).find((entry) => /^licen[cs]e(\.|-|$)/i.test(entry));
-  if (file === undefined) throw new Error(`${name}, which is a part of the bundle, has no licence file`);
-  return `${name} ${version} (${license})\n\n${await readFile(join(folder, file), "utf8")}`;
+export function bundleKubeconfig(root: string, folder: string): Promise<void> {
+  return writeBundle(root, folder, { entry, types, leftOut });
 }
