@@ -1,11 +1,18 @@
-// Generates the error codes of docs/troubleshooting.md from their comments. Run by `npm run docs`.
+// Generates docs/error-codes.md from the comments of the codes. Run by `npm run docs`.
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
 
 const root = path.join(__dirname, "..");
-const page = path.join(root, "docs/troubleshooting.md");
-const marker = "<!-- The rest is generated from provider/util/errors by `npm run docs`. Do not edit it. -->";
+const page = path.join(root, "docs/error-codes.md");
+const introduction = [
+  "<!-- Generated from provider/util/errors by `npm run docs`. Do not edit it. -->",
+  "# Error codes",
+  "An error starts with a code, such as `[DataProtected]`. Fix its cause, and " +
+    "[run the same command again](recovery.md#failed-and-interrupted-runs). " +
+    "Warnings appear as output of the stack, and not as Pulumi diagnostics. " +
+    "For help by symptom, see [troubleshooting](troubleshooting.md).",
+];
 
 export interface CodeGroup {
   readonly title: string;
@@ -30,18 +37,13 @@ function commentOf(node: ts.Node): string {
   return text.replace(/\s+/g, " ");
 }
 
-/** The page's text above the marker, followed by the current codes. */
-export function troubleshootingPage(): string {
-  const [symptoms = "", generated] = readFileSync(page, "utf8").split(marker);
-  if (generated === undefined) throw new Error(`Restore this line in ${page}: ${marker}`);
-  const blocks = [
-    symptoms + marker,
-    ...readCodeGroups().flatMap(({ title, codes }) => [
-      `### ${title}`,
-      ...codes.flatMap(({ code, text }) => [`#### ${code}`, text]),
-    ]),
-  ];
-  return `${blocks.join("\n\n")}\n`;
+/** The text of docs/error-codes.md. */
+export function errorCodesPage(): string {
+  const groups = readCodeGroups().flatMap(({ title, codes }) => [
+    `## ${title}`,
+    ...codes.flatMap(({ code, text }) => [`### ${code}`, text]),
+  ]);
+  return `${[...introduction, ...groups].join("\n\n")}\n`;
 }
 
-if (require.main === module) writeFileSync(page, troubleshootingPage());
+if (require.main === module) writeFileSync(page, errorCodesPage());

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { readCodeGroups, troubleshootingPage } from "../../tools/troubleshooting";
+import { errorCodesPage, readCodeGroups } from "../../tools/troubleshooting";
 import { allPages, filesIn, Page, readFile } from "../support/docs/page";
 
 describe("the error codes", () => {
   const codes = readCodeGroups().flatMap((group) => group.codes.map(({ code }) => code));
 
-  it("are listed in docs/troubleshooting.md; `npm run docs` regenerates it", () => {
-    assert.equal(new Page("docs/troubleshooting.md").text, troubleshootingPage());
+  it("are listed in docs/error-codes.md; `npm run docs` regenerates it", () => {
+    assert.equal(new Page("docs/error-codes.md").text, errorCodesPage());
   });
 
   it("are declared once", () => {

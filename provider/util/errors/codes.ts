@@ -1,4 +1,4 @@
-/** Stable error codes. Never rename one. docs/troubleshooting.md is generated from their comments. */
+/** Stable error codes. Never rename one. docs/error-codes.md is generated from their comments. */
 export type ErrorCode =
   | keyof InputCodes
   | keyof DriverCodes
