@@ -23,13 +23,8 @@ export interface Screen {
   readonly hasColour: boolean;
 }
 
-/** A subcommand of `pulumi-cosi`. */
+/** A subcommand of `pulumi-cosi`. `commands.ts` lists it, and `<name>/command.ts` exports it as `command`. */
 export interface Command {
-  readonly name: string;
-  /** One line for the list of commands. */
-  readonly summary: string;
-  /** Printed on Ctrl-C while the command cleans up. @default "Stopping" */
-  readonly interrupted?: string;
   /** @returns the exit code. @throws UsageError */
   run(args: readonly string[], terminal: Terminal): Promise<number>;
 }

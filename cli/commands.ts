@@ -1,26 +1,33 @@
+import { createRequire } from "node:module";
 import { packageVersion } from "../provider/util/package-info";
-import type { Command, Terminal } from "./command";
-import { conformance } from "./conformance/command";
+import type { Terminal } from "./command";
 import { exitCodes } from "./exit-codes";
-import { graphCommand } from "./graph/command";
-import { importClaims } from "./import-claims/command";
-import { InputError } from "./input";
-import { inventoryCommand } from "./inventory/command";
-import { printable } from "./printable";
-import { repairProvider } from "./repair-provider/command";
-import { reviewCommand } from "./review/command";
-import { InterruptedError } from "./run-pulumi";
-import { statusCommand } from "./status/command";
-import { UsageError } from "./usage-error";
+import type * as runner from "./run-command";
 
-const commands: readonly Command[] = [
-  conformance,
-  graphCommand,
-  importClaims,
-  inventoryCommand,
-  repairProvider,
-  reviewCommand,
-  statusCommand,
+/** What is known about a command without loading it. */
+interface Listing {
+  /** Also the name of its folder. */
+  readonly name: string;
+  /** One line for the list of commands. */
+  readonly summary: string;
+  /** Printed on Ctrl-C while the command cleans up. @default "Stopping" */
+  readonly interrupted?: string;
+}
+
+const commands: readonly Listing[] = [
+  { name: "conformance", summary: "Check a driver against its specification", interrupted: "Cleaning up" },
+  { name: "graph", summary: "Draw a stack's storage resources, their destroy order or their keys" },
+  { name: "import-claims", summary: "Generate a program that adopts a cluster's existing claims" },
+  {
+    name: "inventory",
+    summary: "List a store's buckets and accounts, or generate a program that adopts buckets",
+  },
+  {
+    name: "repair-provider",
+    summary: "Keep the namespaces that a replaced Kubernetes provider would delete",
+  },
+  { name: "review", summary: "Summarize the data, credential and access changes in a preview" },
+  { name: "status", summary: "Show each key's age, next rotation and workloads, and check that it works" },
 ];
 
 function usage(): string {
@@ -60,20 +67,7 @@ export async function runCommandLine(args: readonly string[], terminal: Terminal
     terminal.err(usage());
     return exitCodes.usage;
   }
-  try {
-    return await command.run(rest, terminal);
-  } catch (error) {
-    if (error instanceof InterruptedError) {
-      terminal.err(`pulumi-cosi ${command.name}: ${error.message}\n`);
-      return exitCodes.interrupted;
-    }
-    if (error instanceof InputError) {
-      terminal.err(`pulumi-cosi ${command.name}: ${printable(error.message)}\n`);
-      return exitCodes.cannotRun;
-    }
-    if (!(error instanceof UsageError)) throw error;
-    terminal.err(`pulumi-cosi ${command.name}: ${error.message}\n`);
-    terminal.err(`Run "pulumi-cosi ${command.name} --help" for usage.\n`);
-    return exitCodes.usage;
-  }
+  // Loaded here, so that `--help` and `--version` load no library.
+  const { runCommand } = createRequire(__filename)("./run-command") as typeof runner;
+  return runCommand(command.name, rest, terminal);
 }

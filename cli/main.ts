@@ -1,8 +1,6 @@
 #!/usr/bin/env node
 import { interruptText, runCommandLine } from "./commands";
 import { exitCodes } from "./exit-codes";
-import { askHidden } from "./hidden-prompt";
-import { readStreamText } from "./input";
 
 const args = process.argv.slice(2);
 const interrupt = new AbortController();
@@ -20,10 +18,20 @@ const running = setInterval(() => undefined, 60_000);
 // Some CI systems give a job a terminal, where a question would wait until the job times out.
 const canAsk = process.stdin.isTTY && process.stderr.isTTY && !process.env["CI"];
 
+async function readInput(maxMiB: number): Promise<string> {
+  const { readStreamText } = await import("./input.js");
+  return readStreamText(process.stdin, "the input", maxMiB);
+}
+
+async function askSecret(question: string): Promise<string | undefined> {
+  const { askHidden } = await import("./hidden-prompt.js");
+  return askHidden(question, interrupt.signal);
+}
+
 runCommandLine(args, {
   out: (text) => process.stdout.write(text),
   err: (text) => process.stderr.write(text),
-  input: process.stdin.isTTY ? undefined : (maxMiB) => readStreamText(process.stdin, "the input", maxMiB),
+  input: process.stdin.isTTY ? undefined : readInput,
   interactive: process.stderr.isTTY,
   screen: process.stdout.isTTY
     ? {
@@ -31,7 +39,7 @@ runCommandLine(args, {
         hasColour: !process.env["NO_COLOR"] && process.env["TERM"] !== "dumb",
       }
     : undefined,
-  askSecret: canAsk ? (question) => askHidden(question, interrupt.signal) : undefined,
+  askSecret: canAsk ? askSecret : undefined,
   environment: process.env,
   folder: process.cwd(),
   interrupt: interrupt.signal,

@@ -52,10 +52,7 @@ unreachable, or a required check could not be completed); 130 interrupted.
 `;
 
 /** `pulumi-cosi conformance`. */
-export const conformance: Command = {
-  name: "conformance",
-  summary: "Check a driver against its specification",
-  interrupted: "Cleaning up",
+export const command: Command = {
   run: async (args, terminal) => {
     const { options, json, help: helpRequested } = readConformanceArguments(args, terminal.environment);
     if (helpRequested) {

@@ -51,9 +51,7 @@ const flags = {
 } as const;
 
 /** `pulumi-cosi graph`. */
-export const graphCommand: Command = {
-  name: "graph",
-  summary: "Draw a stack's storage resources, their destroy order or their keys",
+export const command: Command = {
   run: async (args, terminal) => {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {

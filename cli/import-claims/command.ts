@@ -39,9 +39,7 @@ Exit code: 0 all claims imported; 1 some left out; 2 usage error; 3 the command 
 `;
 
 /** `pulumi-cosi import-claims`. */
-export const importClaims: Command = {
-  name: "import-claims",
-  summary: "Generate a program that adopts a cluster's existing claims",
+export const command: Command = {
   run: async (args, terminal) => {
     const options = readImportArguments(args);
     if (options.help) {

@@ -68,9 +68,7 @@ Exit codes: 0 success, 1 the list is incomplete, 2 invalid arguments or variable
 `;
 
 /** `pulumi-cosi inventory`. */
-export const inventoryCommand: Command = {
-  name: "inventory",
-  summary: "List a store's buckets and accounts, or generate a program that adopts buckets",
+export const command: Command = {
   run: async (args, terminal) => {
     const options = readInventoryArguments(args);
     if (options.help) {

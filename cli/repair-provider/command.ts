@@ -31,9 +31,7 @@ const flags = {
 } as const;
 
 /** `pulumi-cosi repair-provider`. */
-export const repairProvider: Command = {
-  name: "repair-provider",
-  summary: "Keep the namespaces that a replaced Kubernetes provider would delete",
+export const command: Command = {
   async run(args, terminal) {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {

@@ -79,9 +79,7 @@ const noSecretsAdvice =
   "protected on GitLab.";
 
 /** `pulumi-cosi review`. */
-export const reviewCommand: Command = {
-  name: "review",
-  summary: "Summarize the data, credential and access changes in a preview",
+export const command: Command = {
   run: async (args, terminal) => {
     const { values, source } = parseStackArguments(args, flags);
     if (values.help) {

@@ -68,9 +68,7 @@ interface Source {
 }
 
 /** `pulumi-cosi status`. */
-export const statusCommand: Command = {
-  name: "status",
-  summary: "Show each key's age, next rotation and workloads, and check that it works",
+export const command: Command = {
   run: async (args, terminal) => {
     const { values, positionals } = parseFlags({ args, options: flags, allowPositionals: true });
     if (values.help) {

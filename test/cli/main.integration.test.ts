@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
+import { relative, resolve } from "node:path";
 import { promisify } from "node:util";
 
 const root = resolve(__dirname, "../..");
@@ -17,6 +17,15 @@ async function run(name: string, flag: string): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, { env: {} })).stdout;
 }
 
+/** The modules that `pulumi-cosi` has loaded when it exits, as paths from `dist/`. */
+async function loadedModules(...args: string[]): Promise<string[]> {
+  const script = `process.on("exit", () => console.error(JSON.stringify(Object.keys(require.cache))));
+    require(process.argv[1]);`;
+  const main = resolve(root, bin["pulumi-cosi"] ?? "");
+  const { stderr } = await promisify(execFile)(process.execPath, ["-e", script, main, ...args], { env: {} });
+  return (JSON.parse(stderr) as string[]).map((file) => relative(resolve(root, "dist"), file));
+}
+
 describe("--help and --version", () => {
   for (const name of ["pulumi-cosi", ...drivers]) {
     it(`${name} prints the package version`, async () => {
@@ -26,6 +35,24 @@ describe("--help and --version", () => {
 
   it("pulumi-cosi lists its commands and --version", async () => {
     assert.match(await run("pulumi-cosi", "--help"), /import-claims.*--version/s);
+  });
+
+  for (const flag of ["--help", "--version"]) {
+    it(`pulumi-cosi ${flag} loads no command and no library`, async () => {
+      assert.deepEqual((await loadedModules(flag)).sort(), [
+        "cli/commands.js",
+        "cli/exit-codes.js",
+        "cli/main.js",
+        "provider/util/package-info.js",
+      ]);
+    });
+  }
+
+  it("a command of pulumi-cosi loads no other command", async () => {
+    const commands = (await loadedModules("graph", "--help")).filter((file) =>
+      /^cli.*\/command\.js$/.test(file),
+    );
+    assert.deepEqual(commands, ["cli/graph/command.js"]);
   });
 
   for (const name of drivers) {

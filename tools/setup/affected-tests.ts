@@ -40,6 +40,8 @@ const LOADERS: Readonly<Record<string, RegExp>> = {
   "provider/resources/model-registry.ts": /^provider\/models\/[^/]+\/model\.ts$/,
   "provider/plugin/forwarded-calls.ts": /^provider\/(resources|models)\//,
   "provider/driver/process/supervised-driver.ts": /^provider\/driver\/process\/(supervisor|watchdog)\.ts$/,
+  "cli/commands.ts": /^cli\/run-command\.ts$/,
+  "cli/run-command.ts": /^cli\/[^/]+\/command\.ts$/,
   "cli/conformance/driver-process.ts": /^provider\/driver\/process\/watchdog\.ts$/,
 };
 
@@ -65,7 +67,7 @@ const BRANCHES: readonly Branch[] = [
   backend("ceph", /ceph|STORE_NAMES/i, ["ceph"]),
   backend("plain", /backend"?\]?(:| =) "s3"/i),
   ...["conformance", "graph", "import-claims", "inventory", "repair-provider", "review"].map((name) => ({
-    dispatcher: "cli/commands.ts",
+    dispatcher: "cli/run-command.ts",
     folder: `cli/${name}/`,
     mention: new RegExp(`["/]${name}["/.]`),
   })),
