@@ -9,7 +9,7 @@ import {
 } from "./release/recipes";
 import type { Tool, InstallLocation } from "./tool";
 
-const PULUMI = "3.274.1";
+const PULUMI = "3.281.0";
 const KUBERNETES = "1.37.2";
 
 /** `pulumi import --file`, which takes a dynamic resource's recorded inputs, came with 3.254.0. */
