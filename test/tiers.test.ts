@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { basename } from "node:path";
-import { testFiles, tierOf } from "./tiers";
+import { soakFiles, testFiles, tierOf } from "./tiers";
 
 describe("the test tiers", () => {
   it("follow from a file's name, and otherwise from its folder", () => {
@@ -17,6 +17,14 @@ describe("the test tiers", () => {
     assert.deepEqual(
       testFiles("test:full").filter((file) => !names.test(basename(file))),
       [],
+    );
+  });
+
+  it("leave a file named .soak to the soak run, with the tools of test:full", () => {
+    const file = "test/integration/recovery/kills/cosi-2020-07.soak.test.ts";
+    assert.deepEqual(
+      [soakFiles().includes(file), testFiles("test:full").includes(file), tierOf(file)],
+      [true, false, "test:full"],
     );
   });
 

@@ -13,7 +13,9 @@ import { fileURLToPath } from "node:url";
 
 const require = createRequire(import.meta.url);
 require("./setup/load-typescript.cjs");
-const { testFiles, tiers } = require("../test/tiers.ts");
+const { soakFiles, testFiles, tiers: commands } = require("../test/tiers.ts");
+const tiers = [...commands, "soak"];
+const filesOf = (tier) => (tier === "soak" ? [...testFiles("test:full"), ...soakFiles()] : testFiles(tier));
 
 const root = join(dirname(fileURLToPath(import.meta.url)), "..");
 const lists = join(root, "test", "requirements");
@@ -40,7 +42,7 @@ function waitingIdsOf(text) {
 function coveredIds(tier) {
   const titles = new RegExp(`(?:\\[${anId}\\] ?)+(?=["'\`])`, "g");
   return new Set(
-    testFiles(tier)
+    filesOf(tier)
       .flatMap((file) => [...readFileSync(join(root, file), "utf8").matchAll(titles)].map(([title]) => title))
       .flatMap((title) => [...title.matchAll(new RegExp(`\\[(${anId})\\]`, "g"))].map(([, id]) => id)),
   );
@@ -56,7 +58,7 @@ function exceptions() {
 }
 
 const byTier = new Map(tiers.map((tier) => [tier, coveredIds(tier)]));
-const covered = byTier.get("test:full");
+const covered = byTier.get("soak");
 const excepted = exceptions();
 const known = new Set();
 const waitingAndCovered = [];

@@ -2,7 +2,7 @@ import { basename, join } from "node:path";
 import { errorText } from "../../provider/util/error-text";
 import { pointsVariable } from "../../test/support/faults/sample";
 import { subjects } from "../../test/support/recovery/kills/subjects";
-import { testFiles, tierOf } from "../../test/tiers";
+import { soakFiles, testFiles, tierOf } from "../../test/tiers";
 import { closureOf, importGraph } from "../setup/import-graph";
 import { runMocha } from "../setup/mocha-run";
 import type { SoakOptions } from "./options";
@@ -11,28 +11,27 @@ import type { SoakReport } from "./report";
 const root = join(__dirname, "..", "..");
 const SAMPLER = "test/support/faults/sample.ts";
 
-/** Runs the kill and fault matrices of `test:full` with all their points. */
+/** Runs the kill and fault matrices with all their points, and the files that only the soak run has. */
 export async function* soakMatrices({ matrices, models, title }: SoakOptions): AsyncGenerator<SoakReport> {
   for (const file of matrices.length > 0 ? matrices : await matrixFiles(models)) {
     const { passed, failed, failures } = await runMocha(root, {
       title: file,
       files: [file, "--fail-zero", ...(title === undefined ? [] : ["--fgrep", title])],
       variables: { [pointsVariable]: "all" },
-      log: join(root, ".setup", `soak-${basename(file, ".full.test.ts")}.log`),
+      log: join(root, ".setup", `soak-${basename(file, ".test.ts")}.log`),
     }).catch((error: unknown) => ({ passed: 0, failed: 1, failures: [`${file}\n${errorText(error)}`] }));
     const texts = failures.map((failure) => failureText(file, failure));
     yield { title: `all points of ${file}`, tried: passed + failed, failures: texts };
   }
 }
 
-/** The test files that take a sample, without those whose path names another API model than the given ones. */
+/** The soak files and those that take a sample, unless their path names another API model than the given ones. */
 export async function matrixFiles(models: readonly string[]): Promise<string[]> {
   const others = subjects.flatMap(({ name }) => (models.includes(name) ? [] : name.replace("-v1alpha1", "")));
-  const files = testFiles("test:full").filter(
-    (file) => tierOf(file) === "test:full" && !others.some((name) => file.includes(name)),
-  );
+  const files = testFiles("test:full").filter((file) => tierOf(file) === "test:full");
   const graph = await importGraph(root, files);
-  return files.filter((file) => closureOf(file, (each) => graph.get(each)).has(SAMPLER));
+  const sampled = files.filter((file) => closureOf(file, (each) => graph.get(each)).has(SAMPLER));
+  return [...sampled, ...soakFiles()].filter((file) => !others.some((name) => file.includes(name)));
 }
 
 /** @param failure - Its first line is the title of a test or a hook, or else the file. */

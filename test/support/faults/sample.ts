@@ -31,3 +31,6 @@ export function sampleOf<Point>(
   }
   return points.filter((_, index) => chosen.has(index));
 }
+
+/** Whether a test that runs for each API model includes the frozen ones. Only the soak run does. */
+export const includesFrozenModels = process.env[pointsVariable] === "all";

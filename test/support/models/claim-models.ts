@@ -3,9 +3,10 @@ import { Workflow202007 } from "./cosi-2020-07/workflow";
 import { DeploymentWorkflow } from "./deployment/workflow";
 import { ClaimWorkflow } from "./objectbucket/workflow";
 import { Workflow } from "./objectstorage/workflow";
+import { includesFrozenModels } from "../faults/sample";
 
 /** How a program declares a class and a claim in each API model. */
-export const models = [
+const allModels = [
   {
     workflow: Workflow,
     policy: "deletionPolicy",
@@ -46,3 +47,7 @@ export const models = [
     claimArgs: 'bucketClass: source, requestProtocol: "s3"',
   },
 ];
+
+export const models = allModels.filter(
+  ({ claimType }) => includesFrozenModels || !claimType.startsWith("cosi2020"),
+);

@@ -6,15 +6,22 @@ import { subjects } from "../../support/recovery/kills/subjects";
 
 describe("the matrices of the soak run", () => {
   const kills = (model: string) => `test/integration/recovery/kills/${model}.full.test.ts`;
+  const frozen = "test/integration/recovery/kills/cosi-2020-07.soak.test.ts";
   const faults = "test/integration/kubernetes/faults/api-faults.full.test.ts";
 
-  it("are the files that take a sample, without those of API models that were not chosen", async () => {
-    const candidates = [faults, kills("objectstorage"), kills("deployment"), kills("orphaned-driver")];
+  it("are the soak files and those that take a sample, without those of API models that were not chosen", async () => {
+    const candidates = [
+      faults,
+      frozen,
+      kills("objectstorage"),
+      kills("deployment"),
+      kills("orphaned-driver"),
+    ];
     const among = async (names: string[]) => {
       const files = await matrixFiles(names);
       return candidates.filter((file) => files.includes(file));
     };
-    assert.deepEqual(await among(subjects.map(({ name }) => name)), candidates.slice(0, 3));
+    assert.deepEqual(await among(subjects.map(({ name }) => name)), candidates.slice(0, 4));
     assert.deepEqual(await among(["deployment"]), [faults, kills("deployment")]);
   });
 

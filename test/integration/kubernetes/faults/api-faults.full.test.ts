@@ -15,7 +15,7 @@ import {
   type Write,
 } from "../../../support/faults/recorded-writes";
 import { RequestDeadlines } from "../../../support/faults/request-deadlines";
-import { sampleOf } from "../../../support/faults/sample";
+import { includesFrozenModels, sampleOf } from "../../../support/faults/sample";
 import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
 import { conflict, forbidden } from "../../../support/faults/write-faults";
 import { ClaimWorld as ObjectBucketWorld } from "../../../support/models/objectbucket/world";
@@ -86,6 +86,7 @@ suite({
 });
 
 function suite<Case extends string, StackFixture extends Deployed>(model: Model<Case, StackFixture>): void {
+  if (model.name.startsWith("cosi-2020") && !includesFrozenModels) return;
   for (const ofCase of model.cases) {
     describe(`an API server that fails once (${model.name}, ${ofCase})`, function () {
       this.timeout(180_000);

@@ -8,8 +8,9 @@ import type { Dump } from "../../../support/recovery/kills/dump";
 import { Lane } from "../../../support/recovery/kills/lane";
 import { subjects } from "../../../support/recovery/kills/subjects";
 import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
+import { includesFrozenModels } from "../../../support/faults/sample";
 
-for (const subject of subjects) {
+for (const subject of subjects.filter(({ name }) => includesFrozenModels || !name.startsWith("cosi-2020"))) {
   describe(`a stack that lost its state and is given the stack id from its objects (${subject.name})`, function () {
     this.timeout(600_000);
     let cluster: Cluster;

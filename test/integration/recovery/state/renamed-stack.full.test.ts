@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { includesFrozenModels } from "../../../support/faults/sample";
 import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
 import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 import { bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
@@ -120,7 +121,9 @@ new february.Bucket("photos", { namespace, requestProtocol: "s3", bucketClass: g
   return { workflow, source, ends: ["delete"] };
 };
 
-for (const [proposal, begin] of Object.entries({ "2020-07-08": start202007, "2020-02-27": start202002 })) {
+const proposals = Object.entries({ "2020-07-08": start202007, "2020-02-27": start202002 });
+
+for (const [proposal, begin] of includesFrozenModels ? proposals : []) {
   describe(`a renamed stack of the COSI proposal of ${proposal}, on a real API server`, function () {
     this.timeout(300_000);
     let parts: Awaited<ReturnType<typeof start202007>> | Awaited<ReturnType<typeof start202002>>;
