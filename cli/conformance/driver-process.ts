@@ -1,6 +1,6 @@
 import { spawn, type ChildProcess } from "node:child_process";
+import { pTimeout } from "../../gen/libraries";
 import { signalGroup } from "../../provider/util/process-group";
-import { withTimeout } from "../../provider/util/timeout";
 
 export interface ExitStatus {
   readonly code: number | null;
@@ -96,7 +96,7 @@ export class DriverProcess {
 
   /** Waits for the exit. @returns `undefined` on timeout. */
   ended(timeoutMs: number): Promise<ExitStatus | undefined> {
-    return withTimeout(this.#ended, timeoutMs, () => undefined);
+    return pTimeout(this.#ended, { milliseconds: timeoutMs, fallback: () => undefined });
   }
 }
 

@@ -1,8 +1,8 @@
+import { pLimit, type LimitFunction } from "../../gen/libraries";
 import { keyTimesOf } from "../../provider/keys/key-times";
 import { isUnchecked } from "../../provider/keys/lineage";
 import { typeName } from "../../provider/models/descriptors";
 import type { RunContext } from "../../provider/run/context";
-import { Semaphore } from "../../provider/util/locks";
 import { canonical } from "../../provider/util/values";
 import type { ExportedResource } from "../exported-state";
 import { nameOfUrn, typeOfUrn } from "../review/resources";
@@ -42,15 +42,15 @@ export function statusOf(
   { ctx, now, accesses = storedAccesses(resources), listsOthers = false }: StatusOptions,
 ): Promise<AccessStatus[]> {
   const observer = ctx && new Observer(ctx, resources);
-  const queues = new Map<string, Semaphore>();
+  const queues = new Map<string, LimitFunction>();
   const mask = (text: string) => ctx?.log.secrets.apply(text) ?? text;
   return Promise.all(
     accesses.map(async (access) => {
       // Each Driver has its own queue, so that the waits for several stores overlap.
       const driver = canonical(hiddenOrValue(access.entry.outputs, "driver.seed") ?? null);
-      const slots = queues.get(driver) ?? new Semaphore(concurrentAccesses);
+      const slots = queues.get(driver) ?? pLimit(concurrentAccesses);
       queues.set(driver, slots);
-      const observed = await slots.run(async () =>
+      const observed = await slots(async () =>
         ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
       );
       const status = accessStatus(access, observed && withProvenKey(access, observed), now, mask);

@@ -1,6 +1,7 @@
 import { setMaxListeners } from "node:events";
+import { pLimit, type LimitFunction } from "../../gen/libraries";
 import type { ClusterPool } from "../kubernetes/cluster-pool";
-import { KeyedLock, Semaphore } from "../util/locks";
+import { KeyedLock } from "../util/locks";
 import type { Logger } from "../util/logger";
 import { canonical } from "../util/values";
 import type { Connection } from "./connection";
@@ -19,7 +20,7 @@ export class DriverPool {
   /** Aborted when the user cancels the run. */
   readonly cancelled: AbortSignal = this.#cancellation.signal;
   readonly #bucketLock = new KeyedLock();
-  readonly #semaphores = new Map<string, Semaphore>();
+  readonly #limits = new Map<string, LimitFunction>();
 
   constructor(
     readonly log: Logger,
@@ -42,17 +43,17 @@ export class DriverPool {
   /** Enforces the smallest `maxConcurrentCalls` of all connections that have called the driver. */
   withCallSlot<T>(settings: ConnectionSettings, attempt: () => Promise<T>): Promise<T> {
     const key = locationKey(settings);
-    const semaphore = this.#semaphores.get(key) ?? new Semaphore();
-    this.#semaphores.set(key, semaphore);
-    if (settings.maxConcurrentCalls !== undefined) semaphore.lowerTo(settings.maxConcurrentCalls);
-    return semaphore.run(attempt);
+    const limit = this.#limits.get(key) ?? pLimit(Infinity);
+    this.#limits.set(key, limit);
+    limit.concurrency = Math.min(limit.concurrency, settings.maxConcurrentCalls ?? Infinity);
+    return limit(attempt);
   }
 
   /** Closes all connections and stops the drivers that were started for them. */
   async close(): Promise<void> {
     await Promise.all([...this.open.values()].map((connection) => connection.close()));
     this.open.clear();
-    this.#semaphores.clear();
+    this.#limits.clear();
     await this.processes.stopAll();
     for (const route of await Promise.allSettled(this.routes.values())) {
       if (route.status === "fulfilled") route.value.close();

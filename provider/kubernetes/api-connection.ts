@@ -1,8 +1,8 @@
 import { readFile } from "node:fs/promises";
 import * as http from "node:http";
 import type * as https from "node:https";
-import { setTimeout as pause } from "node:timers/promises";
 import { checkServerIdentity } from "node:tls";
+import { pTimeout } from "../../gen/libraries";
 import type { KubeConfig } from "../../gen/kubeconfig";
 import { isRecord } from "../util/values";
 import { CredentialsError, errorCode } from "./kubernetes-error";
@@ -161,15 +161,12 @@ export class ApiConnections {
 
   /** Needs a timeout, because an auth provider may call another server. */
   async #apply(config: KubeConfig, options: ApiConnection): Promise<void> {
-    const stop = new AbortController();
-    const timeout = pause(this.#credentialsMs, undefined, { signal: stop.signal }).then(() => {
-      throw new CredentialsError(
-        `the auth-provider returned no credentials within ${this.#credentialsMs / 1000} s`,
-      );
-    });
-    timeout.catch(() => undefined);
+    const milliseconds = this.#credentialsMs;
+    const fallback = () => {
+      throw new CredentialsError(`the auth-provider returned no credentials within ${milliseconds / 1000} s`);
+    };
     try {
-      await Promise.race([config.applyToHTTPSOptions(options), timeout]);
+      await pTimeout(config.applyToHTTPSOptions(options), { milliseconds, fallback });
     } catch (error) {
       if (error instanceof CredentialsError) throw error;
       // The message may contain a token.
@@ -179,8 +176,6 @@ export class ApiConnections {
           ? `the auth-provider of the kubeconfig's user failed (${name})`
           : `the kubeconfig's certificate or proxy settings are invalid (${name})`,
       );
-    } finally {
-      stop.abort();
     }
   }
 }

@@ -1,4 +1,5 @@
 // Tells the user how to delete an object that has this package's finalizers, on which a plain `kubectl delete` hangs.
+import { shellWord } from "../../gen/libraries";
 import type { KubernetesClient } from "./client";
 import { hasFinalizer, type KubernetesKind, type KubernetesObject } from "./object";
 import { usageOfData, userKinds, type Claimant, type Usage } from "./object-users";
@@ -51,7 +52,7 @@ export function removeFinalizersCommand(
   const remaining = present.filter((finalizer) => !finalizers.includes(finalizer));
   const patch = JSON.stringify({ metadata: { finalizers: remaining } });
   const where = namespace === undefined ? "" : ` -n ${namespace}`;
-  return `kubectl patch${where} ${resourceOf(kind)} ${name} --type=merge -p '${patch}'`;
+  return `kubectl patch${where} ${resourceOf(kind)} ${name} --type=merge -p ${shellWord(patch)}`;
 }
 
 /** Builds a command that deletes an object without changing the backend. */

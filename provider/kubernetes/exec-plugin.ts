@@ -1,9 +1,9 @@
 import { spawn, type ChildProcess } from "node:child_process";
 import { Socket } from "node:net";
+import { pTimeout } from "../../gen/libraries";
 import { exitWithEngine } from "../util/host-process";
 import { signalGroup } from "../util/process-group";
 import { givenSecrets } from "../util/secrets/given-secrets";
-import { withTimeout } from "../util/timeout";
 import { isRecord, tryParseRecord } from "../util/values";
 import { CredentialsError, errorCode } from "./kubernetes-error";
 import { maskedStderr } from "./exec-stderr";
@@ -98,12 +98,10 @@ async function credentialsOf(
   const kill = (): void => void signalGroup(child.pid, "SIGKILL");
   const stopWatching = onExit(kill);
   try {
-    await withTimeout(finished(plugin, child, output, installHint), deadlineMs, () => {
-      const within = `within ${deadlineMs / 1000} s`;
-      throw new CredentialsError(
-        `${plugin} returned no credentials ${within} and was killed. If it prompts for a login, log in first`,
-      );
-    });
+    const message = new CredentialsError(
+      `${plugin} returned no credentials within ${deadlineMs / 1000} s and was killed. If it prompts for a login, log in first`,
+    );
+    await pTimeout(finished(plugin, child, output, installHint), { milliseconds: deadlineMs, message });
     return parseCredentials(plugin, output.stdout);
   } catch (error) {
     kill();

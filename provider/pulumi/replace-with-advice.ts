@@ -1,10 +1,10 @@
 // With `Delete` and `protectData: false`, the option `replaceWith` deletes a bucket whenever Pulumi replaces the resource
 // that the option names. `--replace`, a revert, a repeat and the update that applies `Retain` can all cause that
 // replacement. So wherever a message advises one of them, it first says to remove the option.
+import { shellWord } from "../../gen/libraries";
 import type { RunContext } from "../run/context";
 import type { ExportedState } from "../run/stack-state";
 import { isExpected } from "../util/errors";
-import { shellWord } from "../util/shell-word";
 
 /** The position before the first sentence with such advice. The message's first sentence is its cause. */
 const beforeRiskyAdvice =

@@ -3,11 +3,11 @@
  * creates its namespaces "again" in the same cluster, and deletes the old ones, which are the same objects.
  */
 import type * as pulumi from "@pulumi/pulumi";
+import { shellWord } from "../../gen/libraries";
 import { fieldAt, stringAt } from "../kubernetes/fields";
 import type { RunContext } from "../run/context";
 import type { ExportedState, NamespaceProvider } from "../run/stack-state";
 import { CosiError, withCode } from "../util/errors";
-import { shellWord } from "../util/shell-word";
 import { containsUnknown, digest, isRecord, isUnknown, nonEmpty } from "../util/values";
 import { resolveInput } from "./derive";
 import { hasSettings, kubernetesProviderOf, rawSetting } from "./provider-cluster";

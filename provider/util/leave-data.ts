@@ -1,5 +1,5 @@
 // The stack's configuration `cosi:leaveData` maps the name of data that an update leaves behind to its successor.
-import { shellWord } from "./shell-word";
+import { shellWord } from "../../gen/libraries";
 import { isRecord, tryParseJson } from "./values";
 
 export const leaveDataKey = "cosi:leaveData";

@@ -1,3 +1,5 @@
+import { editDistance } from "../../gen/libraries";
+
 /** Shorter names match too many candidates. */
 const minLength = 3;
 
@@ -10,7 +12,7 @@ export function nearName(wrong: string, names: readonly string[]): string | unde
   const equal = names.find((name) => lettersOf(name) === letters);
   if (equal !== undefined || letters.length < minLength) return equal;
   const similar = names.filter(
-    (name) => isPart(letters, lettersOf(name)) || isOneOff(letters, lettersOf(name)),
+    (name) => isPart(letters, lettersOf(name)) || editDistance(letters, lettersOf(name)) <= 1,
   );
   return similar.length === 1 ? similar[0] : undefined;
 }
@@ -21,13 +23,4 @@ function lettersOf(name: string): string {
 
 function isPart(one: string, other: string): boolean {
   return other.startsWith(one) || (one.startsWith(other) && other.length >= minLength);
-}
-
-/** True if the edit distance is at most one. */
-function isOneOff(one: string, other: string): boolean {
-  if (Math.abs(one.length - other.length) > 1) return false;
-  let start = 0;
-  while (start < one.length && one[start] === other[start]) start += 1;
-  const [rest, otherRest] = [one.slice(start), other.slice(start)];
-  return rest.slice(1) === otherRest.slice(1) || rest.slice(1) === otherRest || rest === otherRest.slice(1);
 }

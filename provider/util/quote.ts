@@ -1,3 +1,5 @@
+import { shellWord } from "../../gen/libraries";
+
 /** Longer than any valid name. */
 const MAX_QUOTED = 130;
 
@@ -14,8 +16,5 @@ export function shorten(text: string, characters: number): string {
 
 /** A command line for a message, which users can paste into a POSIX shell whatever its arguments contain. */
 export function command(texts: TemplateStringsArray, ...values: readonly string[]): string {
-  const words = values.map((value) =>
-    /^[\w+=,.@:/-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`,
-  );
-  return `\`${String.raw({ raw: texts }, ...words)}\``;
+  return `\`${String.raw({ raw: texts }, ...values.map(shellWord))}\``;
 }

@@ -3,7 +3,7 @@ import type { Stack } from "../../tools/local/stack";
 
 /** The `pulumi config set` command of a `DataLeftBehind` error, with the old data and its successor. */
 export const leaveDataCommand =
-  /pulumi config set --path 'cosi:leaveData\["([^"]+)"\]' '([^']+)' --plaintext/;
+  /pulumi config set --path 'cosi:leaveData\["([^"]+)"\]' '?([^']+?)'? --plaintext/;
 
 /** The value of `cosi:leaveData` after the user has run the command in this output. */
 export function printedMove(output: string): Record<string, string> {

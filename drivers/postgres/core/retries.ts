@@ -1,4 +1,4 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { pRetry } from "../../../gen/libraries";
 import { kindOf, sqlStateOf } from "./server-error";
 
 const TIMEOUT_MS = 20_000;
@@ -19,14 +19,12 @@ export function retryWhileInUse<T>(task: () => Promise<T>): Promise<T> {
   return retryWhile((error) => kindOf(error) === "aborted" || sqlStateOf(error) === IN_USE, task);
 }
 
-async function retryWhile<T>(isRetryable: (error: unknown) => boolean, task: () => Promise<T>): Promise<T> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  for (;;) {
-    try {
-      return await task();
-    } catch (error) {
-      if (!isRetryable(error) || Date.now() > deadline) throw error;
-      await sleep(PAUSE_MS);
-    }
-  }
+function retryWhile<T>(isRetryable: (error: unknown) => boolean, task: () => Promise<T>): Promise<T> {
+  return pRetry(task, {
+    shouldRetry: ({ error }) => isRetryable(error),
+    retries: Infinity,
+    maxRetryTime: TIMEOUT_MS,
+    minTimeout: PAUSE_MS,
+    factor: 1,
+  });
 }

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { KeyedLock, Semaphore } from "../../../provider/util/locks";
+import { pLimit } from "../../../gen/libraries";
+import { KeyedLock } from "../../../provider/util/locks";
 import { Connections, waitBriefly } from "./connections";
 import { CrashGuard } from "./crashes";
 import { type Prepared, toPrepared, rollBackPrepared } from "./prepared";
@@ -17,7 +18,7 @@ export class Server extends Connections {
   /** True once a change has found that the administrator needs no further admin options. */
   hasAdminOptions = false;
   readonly #lock = new KeyedLock();
-  readonly #semaphore = new Semaphore(MAX_CONCURRENT_CALLS);
+  readonly #limit = pLimit(MAX_CONCURRENT_CALLS);
 
   /**
    * Runs a task in the maintenance database while holding in-process and advisory locks.
@@ -40,7 +41,7 @@ export class Server extends Connections {
       );
     const withLocalLocks = keys.reduceRight(
       (next, key) => () => this.#lock.run(key, next),
-      () => this.#semaphore.run(() => this.connected(this.maintenanceDatabase, thenUnlock)),
+      () => this.#limit(() => this.connected(this.maintenanceDatabase, thenUnlock)),
     );
     return withLocalLocks();
   }

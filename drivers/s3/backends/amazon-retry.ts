@@ -1,19 +1,9 @@
-import { setTimeout as sleep } from "node:timers/promises";
+import { pRetry } from "../../../gen/libraries";
 
-const RETRY_MS = [100, 400, 1500, 3000, 5000];
+/** The pauses add up to about 11 seconds. */
+const BACKOFF = { retries: 5, minTimeout: 100, factor: 4, maxTimeout: 4500 };
 
 /** Repeats a request that AWS rejects until a lifted block, a new principal or a new permission has propagated. */
-export async function retrying<T>(
-  isTemporary: (error: unknown) => boolean,
-  request: () => Promise<T>,
-): Promise<T> {
-  for (const pause of RETRY_MS) {
-    try {
-      return await request();
-    } catch (error) {
-      if (!isTemporary(error)) throw error;
-    }
-    await sleep(pause);
-  }
-  return request();
+export function retrying<T>(isTemporary: (error: unknown) => boolean, request: () => Promise<T>): Promise<T> {
+  return pRetry(request, { ...BACKOFF, shouldRetry: ({ error }) => isTemporary(error) });
 }

@@ -1,12 +1,12 @@
 // The searches for the holders of a bucket that several stores share.
 import { GetBucketAclCommand, type S3Client } from "@aws-sdk/client-s3";
+import { pLimit } from "../../../gen/libraries";
 import { readPolicy } from "../../../provider/contracts/extension/policy-document";
 import {
   type BucketRight,
   onWholeBucket,
   permissionsIn,
 } from "../../../provider/contracts/extension/policy-rights";
-import { Semaphore } from "../../../provider/util/locks";
 import { quote } from "../../common/text";
 import { permissionsOf } from "../core/accounts";
 import type { ListedEntry, Listing } from "../core/listing";
@@ -83,9 +83,9 @@ export async function* listedHolders(
   bucket: string,
   holdersOf: (user: string) => Promise<Holder[]>,
 ): AsyncIterable<Holder> {
-  const reads = new Semaphore(CONCURRENT_USERS);
+  const reads = pLimit(CONCURRENT_USERS);
   const read = async (entry: ListedEntry) =>
-    isRoleName(entry.name) ? roleHolders(entry, bucket) : reads.run(() => holdersOf(entry.name));
+    isRoleName(entry.name) ? roleHolders(entry, bucket) : reads(() => holdersOf(entry.name));
   const failures: unknown[] = [];
   for await (const { entries, incomplete } of listing.users()) {
     if (incomplete !== undefined) failures.push(new DriverError("failed-precondition", incomplete));

@@ -1,5 +1,6 @@
+import { pLimit } from "../../../gen/libraries";
 import type { GrantedRights } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
-import { type KeyedLock, Semaphore } from "../../../provider/util/locks";
+import type { KeyedLock } from "../../../provider/util/locks";
 import {
   type AccountChecks,
   type AccountName,
@@ -45,15 +46,14 @@ export class StoreAccountChecks implements AccountChecks {
         incomplete = page.incomplete ?? incomplete;
       }
     }
-    const reads = new Semaphore(CONCURRENT_READS);
+    const reads = pLimit(CONCURRENT_READS);
     // Garage lists each key of an account.
     const unique = new Map(entries.filter(({ name }) => isAccountName(name)).map((one) => [one.name, one]));
     const accounts = [...unique.values()].map(async ({ name, record }) => {
       const store = accountStore(this.backend, name);
       // On MinIO the record outlives a deleted user. Only a request for named accounts pays for that check.
-      if (isNamed && store === users && (await reads.run(async () => users.exists?.(name))) === false)
-        return [];
-      const tags = record ?? (await reads.run(() => store.recordOf(name, isNamed)));
+      if (isNamed && store === users && (await reads(async () => users.exists?.(name))) === false) return [];
+      const tags = record ?? (await reads(() => store.recordOf(name, isNamed)));
       if (tags === undefined) return [];
       // Leaving it out would say that its key is revoked.
       if (isNamed && isUnrecorded(name, tags))

@@ -1,4 +1,5 @@
 import { isDeepStrictEqual } from "node:util";
+import { pLimit } from "../../../gen/libraries";
 import { anotherName, toDeleteDataAdvice } from "../../../provider/contracts/driver-texts";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
@@ -9,7 +10,7 @@ import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
 import { requireSameBucket, type Emptying, type Emptyings } from "./emptyings";
 import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
-import { Semaphore, type KeyedLock } from "../../../provider/util/locks";
+import type { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkBucketName } from "./names";
 import { transferredRecord } from "./ownership-transfer";
 import {
@@ -150,10 +151,10 @@ export class Buckets {
   }
 
   async releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
-    const reads = new Semaphore(concurrentReads);
+    const reads = pLimit(concurrentReads);
     const released = async (bucketId: string): Promise<ReleasedBucket[]> => {
       // One bucket that cannot be read, such as one in another region, must not hide the others.
-      const tags = await reads.run(() => this.backend.buckets.recordOf(bucketId)).catch(() => undefined);
+      const tags = await reads(() => this.backend.buckets.recordOf(bucketId)).catch(() => undefined);
       const isReleased = tags?.[TAG.driver] === this.driver && tags[TAG.policy] === "Released";
       return isReleased ? [{ bucketId, origin: tags[TAG.origin] ?? "" }] : [];
     };

@@ -1,4 +1,4 @@
-import { withTimeout } from "../../../provider/util/timeout";
+import { pTimeout } from "../../../gen/libraries";
 import type { Log } from "../../common/log";
 import { DriverError } from "../../common/driver-error";
 import { toDriverError } from "./store-error";
@@ -86,8 +86,11 @@ export class Emptyings {
     const busy = () =>
       new DriverError("aborted", `it is being emptied and deleted: ${soFar()}; call again later`);
     const finished = () =>
-      withTimeout(outcome, this.maxWaitMs, () => {
-        throw busy();
+      pTimeout(outcome, {
+        milliseconds: this.maxWaitMs,
+        fallback: () => {
+          throw busy();
+        },
       });
     const emptying = { finished, busy };
     this.#underWay.set(bucket, { emptying, outcome });

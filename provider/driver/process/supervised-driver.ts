@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import * as fs from "node:fs";
 import { Socket } from "node:net";
 import * as path from "node:path";
+import { pTimeout } from "../../../gen/libraries";
 import type { EndpointVariable } from "../../contracts/contract";
 import { errorText } from "../../util/error-text";
-import { withTimeout } from "../../util/timeout";
 import { canonical } from "../../util/values";
 import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
 import { terminateGroup, type DriverGroup } from "../../util/process-group";
@@ -210,7 +210,7 @@ async function start(
       if (end !== undefined) return Promise.resolve([]);
       const lines = new Promise<readonly string[]>((resolve) => waiting.push(resolve));
       supervisor.stdin.write(`${linesCommand}\n`);
-      return withTimeout(lines, responseTimeoutMs, () => []);
+      return pTimeout(lines, { milliseconds: responseTimeoutMs, fallback: () => [] });
     },
     stop: async () => {
       forget();

@@ -1,3 +1,4 @@
+import { shellWord } from "../../../gen/libraries";
 import { withoutFinalizer } from "../../kubernetes/finalizers";
 import type { KubernetesKind, KubernetesObject } from "../../kubernetes/object";
 
@@ -11,7 +12,7 @@ export function patchCommand(
     `kubectl patch ${kind.toLowerCase()} ${name}`,
     ...(namespace === undefined ? [] : [`-n ${namespace}`]),
     ...("status" in patch ? ["--subresource=status"] : []),
-    `--type=merge -p '${JSON.stringify(patch)}'`,
+    `--type=merge -p ${shellWord(JSON.stringify(patch))}`,
   ].join(" ");
 }
 

@@ -35,7 +35,8 @@ describe("an unprotected bucket whose replaceWith names a missing one", function
     await client.send(new PutObjectCommand({ Bucket: "photos", Key: "cat", Body: "cat" }));
     await client.send(new DeleteBucketCommand({ Bucket: "leader" }));
 
-    const advice = /first remove the option.*`pulumi up --target '(\S+)'`.*`pulumi up --replace '(\S+)'`/;
+    const advice =
+      /first remove the option.*`pulumi up --target '?([^'`]+)'?`.*`pulumi up --replace '?([^'`]+)'?`/;
     assert.match(await stack.succeed(["refresh", "--yes", "--skip-preview"]), advice);
     const error = await stack.fail([...up, "--skip-preview"], { TAG: "two" });
     assertCode(error, "BucketMissing", "replaceWith can delete the data of photos");

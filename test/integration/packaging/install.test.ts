@@ -28,7 +28,7 @@ function assertDeclarationsArePublic(installed: string, contents: readonly strin
   assert.ok(declarations.length > 100);
   assert.deepEqual(
     declarations.filter((file) =>
-      /@internal|from "\S+\.json"/.test(fs.readFileSync(path.join(installed, file), "utf8")),
+      /@internal|from "\S+\.json"|gen\/libraries/.test(fs.readFileSync(path.join(installed, file), "utf8")),
     ),
     [],
   );

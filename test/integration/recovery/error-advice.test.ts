@@ -15,7 +15,7 @@ const unprotected = { protectData: false };
 const destroy = { command: "destroy" } as const;
 const refresh = { refresh: true };
 const shortTimeouts = { driver: { retryBudgetSeconds: 1 } };
-const replaceCommand = /pulumi up --replace '([^']+)'/;
+const replaceCommand = /pulumi up --replace '?(urn:[^'`]+)/;
 
 describe("following an error's advice, with a simulated engine", function () {
   this.timeout(180_000);

@@ -158,7 +158,7 @@ describe("pulumi-cosi status of buckets and entries, on MinIO and an API server 
     await up(photos());
     await admin().deleteBucket("photos");
     const advice = await up(photos(), { command: "refresh" });
-    const [, urn = assert.fail(advice)] = /pulumi up --replace '(.*?)'/.exec(advice) ?? [];
+    const [, urn = assert.fail(advice)] = /pulumi up --replace '?(urn:[^'`]+)/.exec(advice) ?? [];
     assert.doesNotMatch(await up(photos(), { replace: urn }), /Retained/);
     await expect("0 ok");
     assert.match(await up([]), /Retained bucket photos/);

@@ -106,7 +106,7 @@ describe("the check of new data [DATA-019]", () => {
       "[DataLeftBehind] Deployment web would move from the bucket eu/7 to a new, empty one. The program no longer declares " +
         "AppBucket photos, which has the data, and AppBucket pictures takes its place. If you renamed or moved the " +
         'resource, add aliases: [{ name: "photos" }] to AppBucket pictures. To adopt the bucket instead, adopt eu/7 as ' +
-        "photos-1. To leave the data on purpose, run `pulumi config set --path 'cosi:leaveData[\"eu/7\"]' 'pictures' --plaintext`.",
+        "photos-1. To leave the data on purpose, run `pulumi config set --path 'cosi:leaveData[\"eu/7\"]' pictures --plaintext`.",
     );
   });
 
@@ -310,14 +310,14 @@ describe("the check of a replacement [DATA-019]", () => {
       errorOfReplacement({}),
       "[DataLeftBehind] The change to name, driver would move Bucket photos from the bucket eu/7 to a new, empty one. No data " +
         "is copied. To keep using the data, revert the change, or adopt it. To leave the data on purpose, run " +
-        "`pulumi config set --path 'cosi:leaveData[\"eu/7\"]' 'new' --plaintext`.",
+        "`pulumi config set --path 'cosi:leaveData[\"eu/7\"]' new --plaintext`.",
     );
     assert.match(errorOfReplacement({ adoption: undefined }), /revert the change\. To leave/);
   });
 
   it("prints the resource as the successor of data whose name is unknown or stays", () => {
     for (const name of [undefined, unknownValue, "old"])
-      assert.match(errorOfReplacement({ name }), /' 'photos' --plaintext/);
+      assert.match(errorOfReplacement({ name }), /' photos --plaintext/);
   });
 
   it("passes a configured move and a return", () => {

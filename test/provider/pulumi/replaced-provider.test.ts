@@ -65,7 +65,7 @@ describe("the namespace of a Kubernetes provider", () => {
   const stops =
     /^\[ProviderReplaced\] New settings of the kubernetes provider cluster .* namespace shop .* apply that alone/;
   const needsRepair = new RegExp(
-    `^\\[ProviderReplaced\\] .* namespace shop awaits .*\\n.* repair-provider --stack 'prod' --provider '${urn}' \\| pulumi stack import --stack 'prod'\\n`,
+    `^\\[ProviderReplaced\\] .* namespace shop awaits .*\\n.* repair-provider --stack prod --provider ${urn} \\| pulumi stack import --stack prod\\n`,
   );
   const warns = (condition: string) =>
     new RegExp(`^warning: namespace shop: \\[ProviderReplaced\\] .*, if .*${condition}`);

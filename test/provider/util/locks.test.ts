@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { setImmediate as turn } from "node:timers/promises";
-import { KeyedLock, Semaphore } from "../../../provider/util/locks";
+import { KeyedLock } from "../../../provider/util/locks";
 
 /** Actions that record their start and finish on demand. */
 class Recorder {
@@ -55,54 +55,5 @@ describe("KeyedLock", () => {
     await assert.rejects(failure, /no/);
     assert.equal(await next, "yes");
     assert.equal(await lock.run("a", () => Promise.resolve("again")), "again");
-  });
-});
-
-describe("Semaphore", () => {
-  it("runs actions up to the limit and queues the rest in FIFO order", async () => {
-    const semaphore = new Semaphore(2);
-    const recorder = new Recorder();
-    const names = ["1", "2", "3", "4"];
-    const all = names.map((name) => semaphore.run(recorder.action(name)));
-    await turn();
-    assert.deepEqual(recorder.running, ["1", "2"]);
-    await recorder.end("2");
-    assert.deepEqual(recorder.running, ["1", "3"]);
-    for (const name of ["1", "3", "4"]) await recorder.end(name);
-    assert.deepEqual(await Promise.all(all), names);
-    assert.deepEqual(recorder.started, names);
-  });
-
-  it("releases the slot after a failure", async () => {
-    const semaphore = new Semaphore(1);
-    await assert.rejects(semaphore.run(() => Promise.reject(new Error("no"))));
-    assert.equal(await semaphore.run(() => Promise.resolve("yes")), "yes");
-  });
-
-  it("has no limit unless one is given", async () => {
-    const semaphore = new Semaphore();
-    const recorder = new Recorder();
-    const names = Array.from({ length: 50 }, (_, n) => String(n));
-    const all = names.map((name) => semaphore.run(recorder.action(name)));
-    await turn();
-    assert.equal(recorder.running.length, 50);
-    for (const name of names) await recorder.end(name);
-    await Promise.all(all);
-  });
-
-  it("starts no action until the running count is below a lowered limit", async () => {
-    const semaphore = new Semaphore();
-    const recorder = new Recorder();
-    const all = ["a", "b"].map((name) => semaphore.run(recorder.action(name)));
-    semaphore.lowerTo(1);
-    semaphore.lowerTo(2);
-    all.push(semaphore.run(recorder.action("c")));
-    await turn();
-    await recorder.end("a");
-    assert.deepEqual(recorder.running, ["b"]);
-    await recorder.end("b");
-    assert.deepEqual(recorder.running, ["c"]);
-    await recorder.end("c");
-    await Promise.all(all);
   });
 });

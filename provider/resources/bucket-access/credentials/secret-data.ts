@@ -7,7 +7,6 @@ import { isRecord, withoutNulls } from "../../../util/values";
 import { LayoutError, layouts, quoteString, type SecretLayout, type Variables } from "./secret-layouts";
 import { unknownNameAdvice } from "../planning/store-bucket-name";
 import type { Credentials, WebIdentity } from "../../../contracts/credentials/credentials";
-import { shellWord } from "../../../util/shell-word";
 
 /** Adds keys to the Secret of an access. Changes apply in place and keep the credentials. */
 export interface SecretKeyOptions {
@@ -118,7 +117,8 @@ const extraPrefix = "extra.";
 const filters = new Map<string, (value: string) => string>([
   ["json", quoteString],
   ["yaml", quoteString],
-  ["shell", shellWord],
+  // Unlike `shellWord`, this quotes every value. Any other spelling would change Secrets and restart their workloads.
+  ["shell", (value) => `'${value.replaceAll("'", "'\\''")}'`],
   ["url", encodeURIComponent],
   ["xml", (value) => value.replace(/[<>&"'\t\r\n]/g, (character) => `&#${character.charCodeAt(0)};`)],
   ["base64", (value) => Buffer.from(value).toString("base64")],

@@ -1,3 +1,4 @@
+import { shellWord } from "../../../../gen/libraries";
 import { adviceSeparator, attemptPrefix } from "../../../contracts/driver-texts";
 import { contractTerms } from "../../../contracts/registry";
 import type { DriverCallError } from "../../../driver/call/driver-call-error";
@@ -7,7 +8,6 @@ import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
 import type { ExportedState } from "../../../run/stack-state";
 import { CosiError } from "../../../util/errors";
-import { shellWord } from "../../../util/shell-word";
 import { belowStack, childUrn, dynamicPrefix } from "../../../util/type-token";
 import type { BucketInputs, BucketOutputs } from "../state";
 

@@ -17,7 +17,7 @@ function advisedVariable(output: string): Record<string, string> {
 
 function advisedCommand(output: string): Partial<Invocation> {
   const [, prefix = "", replace] =
-    /error: \[BucketMissing\].*`(.*)pulumi up --replace '(.+)'`/.exec(output) ?? assert.fail(output);
+    /error: \[BucketMissing\].*`(.*)pulumi up --replace '?([^'`]+)'?`/.exec(output) ?? assert.fail(output);
   return { replace, variables: advisedVariable(prefix) };
 }
 

@@ -1,12 +1,13 @@
 import assert from "node:assert/strict";
+import { AsyncLocalStorage } from "node:async_hooks";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
 import { sleep } from "../../../../provider/driver/call/retry";
 import type { DriverReference } from "../../../../provider/driver/reference";
 import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";
 import { Lifecycle } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
-import { driverReference } from "../../../support/settings";
+import { beginRun, closeConnections, ctx } from "../../../support/run";
+import { driverReference, quickSettings } from "../../../support/settings";
 import { bucketAccessProvider as accessProvider, bucketProvider } from "../../../support/providers";
 
 describe("Drivers that share an endpoint, one through COSI_ENDPOINT", () => {
@@ -59,5 +60,25 @@ describe("Drivers that share an endpoint, one through COSI_ENDPOINT", () => {
       Array.from({ length: 6 }, (_, n) => bucket.create({ driver: inherited, logicalName: `b${n}` })),
     );
     assert.deepEqual(inFlight(paths.create), Array<number>(7).fill(1));
+  });
+});
+
+describe("a call that waits for a slot", () => {
+  it("runs in its own caller's context, which holds the expected store, also after a failure", async () => {
+    beginRun();
+    const context = new AsyncLocalStorage<number>();
+    const limited = { ...quickSettings("unix:///run/cosi/cosi.sock"), maxConcurrentCalls: 1 };
+    const seen: unknown[] = [];
+    const attempt = async () => {
+      seen.push(context.getStore());
+      await sleep(1);
+      throw new Error("failed");
+    };
+    const call = () =>
+      ctx.connections.withBucketLock(limited, String(Number(context.getStore()) % 2), () =>
+        ctx.connections.withCallSlot(limited, attempt),
+      );
+    await Promise.allSettled([1, 2, 3, 4].map((caller) => context.run(caller, call)));
+    assert.deepEqual(seen, [1, 2, 3, 4]);
   });
 });

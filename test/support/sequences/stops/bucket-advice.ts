@@ -143,7 +143,7 @@ export const replaceWithAdvice: readonly Advice[] = [
   {
     says: /To keep that data, first remove the option, and apply only that change with `pulumi up (--target [^`]+)`/,
     async follow(user, targets) {
-      const named = [...targets.matchAll(/--target '([^']+)'/g)].map(([, urn = ""]) => nameInUrn(urn));
+      const named = [...targets.matchAll(/--target '?([^' ]+)/g)].map(([, urn = ""]) => nameInUrn(urn));
       // The user does not want the data of a bucket that has left the program.
       const slots = user.session.program.buckets
         .filter((bucket) => named.some((name) => continues(bucket, { name, aliases: [] })))
@@ -253,7 +253,7 @@ export const bucketAdvice: readonly Advice[] = [
     },
   },
   {
-    says: /To start with an empty bucket, run `(?:PULUMI_COSI_ACCEPT_STORE=(\S+) )?pulumi up --replace '([^']+)'`/,
+    says: /To start with an empty bucket, run `(?:PULUMI_COSI_ACCEPT_STORE=(\S+) )?pulumi up --replace '?(urn:[^'`]+)'?`/,
     follow(user, store, urn) {
       const bucket = user.session.program.buckets.find(({ name }) => name === nameInUrn(urn));
       if (bucket === undefined) return false;
