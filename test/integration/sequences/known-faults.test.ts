@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
-import * as path from "node:path";
+import { Page } from "../../support/docs/page";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { SequenceHarness } from "../../support/sequences/harness";
@@ -8,11 +7,10 @@ import { knownFaults } from "../../support/sequences/model/known-faults";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 
-/** The first sentence of each entry under "Known faults". An entry without a bold one is kept whole. */
+/** The first sentence of each entry in the page's lists. An entry without a bold one is kept whole. */
 function documentedFaults(): string[] {
-  const page = readFileSync(path.join(__dirname, "../../../docs/development/what-is-tested.md"), "utf8");
-  const [, section = ""] = /^## Known faults$(.*?)^## /ms.exec(page) ?? [];
-  return (section.match(/^- .*/gm) ?? []).map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
+  const { text } = new Page("docs/known-faults.md");
+  return (text.match(/^- .*/gm) ?? []).map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
 }
 
 describe("the known faults that the sequences accept", function () {
@@ -29,7 +27,7 @@ describe("the known faults that the sequences accept", function () {
     await harness.stop();
   });
 
-  it('are those that the manual lists under "Known faults"', () => {
+  it("are those that docs/known-faults.md lists", () => {
     const entries = new Set(Object.values(knownFaults).map(({ entry }) => entry));
     assert.deepEqual(documentedFaults().sort(), [...entries].sort());
   });

@@ -1,5 +1,5 @@
-// Every exemption that lets a run lose an object, widen access, or forget or end a key. Each names its entry under "Known faults"
-// in docs/development/what-is-tested.md, and has a sequence that fails without it. known-faults.test.ts checks both.
+// Every exemption that lets a run lose an object, widen access, or forget or end a key. Each names its entry
+// in docs/known-faults.md, and has a sequence that fails without it. known-faults.test.ts checks both.
 import { isDeepStrictEqual } from "node:util";
 import type { BucketView } from "../stores/test-store";
 import { elements } from "../stores/xml";
