@@ -28,7 +28,7 @@ describe("the manual's lists and addresses", () => {
   });
 
   it("explains each resource that a preview shows, except those of the frozen models", () => {
-    const page = readFile("docs/preview-resources.md");
+    const page = readFile("docs/concepts.md");
     const types = [...resourceTypes.keys()].filter((type) => !type.includes("2020"));
     assert.ok(types.length > 10);
     assert.deepEqual(

@@ -42,7 +42,9 @@ describe("the documented programs under pulumi-cosi/testing", () => {
   });
 
   it("runs the recipes, with a Secret for every AppBucket and AppBucketAccess", async () => {
-    const programs = new Page("docs/recipes.md").programs();
+    const programs = ["docs/recipes.md", "examples/charts/README.md"].flatMap((file) =>
+      new Page(file).programs(),
+    );
     assert.notDeepEqual(programs, []);
     for (const program of programs) {
       const types = await runMocked(program, false);

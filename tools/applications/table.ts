@@ -34,7 +34,7 @@ export const applications: readonly Application[] = [
     print: "cat restored",
     note:
       "Barman calls `HeadBucket` before it archives, which a prefix cannot limit. " +
-      "See also the [CloudNativePG recipe](recipes.md#cloudnativepg).",
+      "See also the [CloudNativePG recipe](../examples/charts/README.md#cloudnativepg).",
   },
   {
     name: "boto3",

@@ -93,7 +93,7 @@ const models: readonly Model[] = [
   },
   {
     name: "cosi-2020-07",
-    page: "docs/frozen/cosi-2020-07.md",
+    page: "examples/cosi-2020-07/README.md",
     kinds: objectKinds202007,
     definitions: 6,
     snippet: /BucketAccessRequest uploader create/,
@@ -120,7 +120,7 @@ const models: readonly Model[] = [
   },
   {
     name: "cosi-2020-02",
-    page: "docs/frozen/cosi-2020-02.md",
+    page: "examples/cosi-2020-02/README.md",
     kinds: objectKinds202002,
     definitions: 3,
     claim: kindsOf("cosi.io").bucket,

@@ -58,9 +58,8 @@ describe("docs/recipes.md", function () {
       SEAWEEDFS_ACCESS_KEY_ID: seaweedfs.accessKeyId,
       SEAWEEDFS_SECRET_ACCESS_KEY: seaweedfs.secretAccessKey,
     };
-    // The second program needs operators and charts, so it only runs with mocks.
     const [source = "", ...others] = page.programs();
-    assert.equal(others.length, 1);
+    assert.deepEqual(others, []);
     const adoption = movingIn.blocks("ts").find((block) => block.includes('existingBucketId: "invoices"'));
     assert.ok(adoption !== undefined);
     stack = await createStack(

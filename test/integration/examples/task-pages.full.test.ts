@@ -79,7 +79,7 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
     cleanups.unshift(() => {
       proxy.stop();
     });
-    const [program = ""] = new Page("docs/private-ca.md").blocks("ts");
+    const program = new Page("docs/stores.md").blocks("ts").find((text) => text.includes("caFile")) ?? "";
     const { stack, shell, credentials } = await project(
       withoutNodes + program.replace("s3.example.com", `127.0.0.1:${proxy.port}`),
     );
@@ -95,8 +95,8 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
   });
 
   it("deploys with the GitLab jobs, writes a working .env and fails the review of a removal", async () => {
-    const page = new Page("docs/local-development.md");
-    const [program = ""] = page.blocks("ts");
+    const page = new Page("docs/without-kubernetes.md");
+    const [, program = ""] = page.blocks("ts");
     const { stack, shell, credentials } = await project(
       program.replace("https://s3.example.com", store.endpoint),
     );
