@@ -9,7 +9,7 @@ const introduction = `# Applications
 
 <!-- Generated from tools/applications/table.ts by \`npm run generate:applications\`. -->
 
-Each client below writes and reads with the Secret of an [AppBucket](app-bucket.md) and the settings shown here. Load the Secret with \`envFrom\`. Where an example uses \`$SECRET_DIR\`, also mount the Secret there. For CloudNativePG, Loki, Thanos, Velero and Harbor, see the [recipes](recipes.md#operators-and-helm-charts).
+Each client below writes and reads with the Secret of an [AppBucket](app-bucket.md) and the settings shown here. Load the Secret with \`envFrom\`. Where an example uses \`$SECRET_DIR\`, also mount the Secret there. For CloudNativePG, Loki, Thanos, Velero and Harbor, see the [recipes](../examples/charts/README.md).
 
 The last two columns list the inputs that a [narrow key](least-privilege.md#narrow-keys) also needs. Every client can read with \`accessMode: "ro"\`.`;
 
