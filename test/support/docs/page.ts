@@ -104,9 +104,12 @@ export function afterExample(example: string, parts: readonly string[]): string 
   return [before, ...parts.map((part) => `{\n${part}}\n`)].join("\n");
 }
 
-/** The README, the index of the examples, the drivers' manuals and every page in docs/, except the generated reference. */
+/** The README, the examples' guides, the drivers' manuals and every page in docs/, except the generated reference. */
 export function allPages(): Page[] {
-  const files = ["README.md", "examples/README.md", ...filesIn(["docs", "drivers"], /\.md$/)];
+  const examples = ["", "charts/", "cosi-2020-02/", "cosi-2020-07/"].map(
+    (folder) => `examples/${folder}README.md`,
+  );
+  const files = ["README.md", ...examples, ...filesIn(["docs", "drivers"], /\.md$/)];
   return files.filter((file) => !file.startsWith("docs/reference/")).map((file) => new Page(file));
 }
 
