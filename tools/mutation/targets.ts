@@ -22,6 +22,12 @@ const ofReview = (name: string, ...tests: string[]): Target => ({
   tests: tests.map((test) => `test/cli/review/${test}.test.ts`),
 });
 
+/** The same holds for the tests of an access. */
+const ofAccess = (name: string, ...tests: string[]): Target => ({
+  ...guard(`provider/resources/bucket-access/${name}.ts`),
+  tests: tests.map((test) => `test/provider/resources/bucket-access/${test}.test.ts`),
+});
+
 export const targets: readonly Target[] = [
   decision("provider/deletion/decision.ts"),
   guard("provider/deletion/facts.ts"),
@@ -46,6 +52,9 @@ export const targets: readonly Target[] = [
   guard("provider/resources/gained-rights.ts"),
   guard("provider/contracts/extension/ineffective-deny.ts"),
   guard("provider/resources/same-key.ts"),
+  ofAccess("adopting/adopted-key-trial", "adopted-key-decision"),
+  ofAccess("checking/key-verifier", "key-verifier"),
+  ofAccess("checking/probe-targets", "probe-targets"),
   guard("drivers/common/grant-secrets.ts"),
   guard("drivers/s3/core/read-back.ts"),
   guard("drivers/common/calls/owner-guard.ts"),
@@ -59,6 +68,7 @@ export const targets: readonly Target[] = [
   ofReview("expiry", "settings", "parameters"),
   ofReview("parameters", "parameters", "classes", "validation"),
   ofReview("settings", "settings", "classes"),
+  guard("cli/review/switches.ts"),
   ofReview("other-providers", "other-providers"),
   guard("cli/inventory/unclaimed.ts"),
 ];

@@ -1,23 +1,17 @@
-import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { readCredentials, type GrantedCredentials } from "../../../contracts/credentials/reader";
-import { findRoute, socketNames } from "../../../driver/store-cluster";
+import type { GrantedCredentials } from "../../../contracts/credentials/reader";
 import type { DriverReference } from "../../../driver/reference";
-import { isAmazonEndpoint, s3Variables } from "../../../driver/s3-settings";
-import { serviceHost } from "../../../driver/service/settings";
-import { stringAt } from "../../../kubernetes/fields";
 import type { KeyTrial } from "../../../run/access-records";
 import type { RunContext } from "../../../run/context";
-import { select } from "../../../util/select";
-import { digest, readStringMap } from "../../../util/values";
-import { servesExtension } from "../../driver/capabilities";
-import { connect } from "../../driver/driver-reference";
 import { CosiError, withCode, type ErrorCode } from "../../../util/errors";
+import { digest } from "../../../util/values";
+import { servesExtension } from "../../driver/capabilities";
+import type { DriverSettings } from "../credentials/store-address";
 import type { CheckedInputs } from "../inputs";
+import { addressOf, probeTargets, withImpliedAddress } from "./probe-targets";
 import { keepsWorking, repeatProbe, revokeSeconds } from "./repeated-probe";
+import { routedProbe } from "./routed-probe";
 import { probeBucket, type ProbeResult, type ProbeTarget } from "./s3-probe";
-import { parseStoreUrl } from "../credentials/secret-data";
-import { storeSetting, type DriverSettings } from "../credentials/store-address";
 
 /**
  * Turns verification off whatever the state says. `destroy` runs no program, so changing `verifyCredentials` would not
@@ -110,35 +104,8 @@ export class KeyVerifier {
     granted: GrantedCredentials | null,
     driver: DriverSettings = ctx.drivers.current(access.driver),
   ): KeyVerifier | undefined {
-    if (granted === null || "entries" in granted || access.authenticationType !== "Key") return undefined;
-    const { defaultEndpoint, defaultRegion, bucketInfo } = access;
-    const defaults = { endpoint: defaultEndpoint, region: defaultRegion, bucketInfo };
-    const { accessKeyId, accessSecretKey, endpoint, region } = readCredentials(granted, "IAM", defaults);
-    // The endpoint in the credentials is meant for workloads, and often works only inside the cluster. The address that
-    // the bundled driver uses works from this machine, so it is preferred.
-    const driverAddress = addressOf(driver);
-    const addresses =
-      driverAddress === undefined ? new Set([access.endpointOverride, endpoint]) : [driverAddress];
-    const signsV2 = bucketInfo?.protocol === "S3" && bucketInfo.signatureVersion === "S3V2";
-    const targets = [...addresses].flatMap((address): ProbeTarget[] => {
-      const url = parseStoreUrl(address);
-      if (url === undefined || accessKeyId === null || accessSecretKey === null || signsV2) return [];
-      return [
-        {
-          endpoint: url.origin + url.pathname.replace(/\/$/, ""),
-          region: region ?? "us-east-1",
-          bucket: granted.secrets["bucketName"] ?? access.bucketId,
-          prefix: access.parameters?.["prefix"],
-          pathStyle:
-            (driverAddress === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
-          accessKeyId,
-          secretAccessKey: accessSecretKey,
-          caBundle: driverAddress === undefined ? access.caBundle : undefined,
-          caFile: storeSetting(driver, "caFile"),
-        },
-      ];
-    });
-    return new KeyVerifier(ctx, access, targets);
+    const targets = probeTargets(access, granted, driver);
+    return targets && new KeyVerifier(ctx, access, targets);
   }
 
   /**
@@ -288,54 +255,16 @@ export class KeyVerifier {
       detail: "verification needs an S3 key, an endpoint and Signature Version 4",
     };
     for (const target of this.targets) {
-      result = await this.probeTarget(target, send);
+      result = await routedProbe(this.ctx, this.access.driver, target, send);
       if (result.outcome !== "unreachable") break;
     }
     return result;
   }
-
-  /**
-   * Probes one address. A store behind a Kubernetes Service is reached through the Driver's port forward, which
-   * supplies the endpoint and a local socket.
-   */
-  private async probeTarget(given: ProbeTarget, send: typeof probeBucket): Promise<ProbeResult> {
-    try {
-      const target = {
-        ...given,
-        caBundle: given.caBundle ?? (await connect(this.ctx, this.access.driver).caBundle()),
-      };
-      const route = await findRoute(this.ctx.connections, this.ctx.drivers.current(this.access.driver));
-      if (route === undefined) return await send(target);
-      const result = await route.during((folder) =>
-        send({ ...target, endpoint: route.endpoint, socketPath: join(folder, socketNames.s3) }),
-      );
-      return { ...result, detail: route.failure?.detail ?? result.detail };
-    } catch (error) {
-      if (!(error instanceof CosiError)) throw error;
-      return { outcome: "unreachable", detail: error.detail };
-    }
-  }
-}
-
-function addressOf(driver: DriverSettings): string | undefined {
-  const service = driver.s3?.service;
-  return service ? `http://${serviceHost(service)}` : storeSetting(driver, "endpoint");
 }
 
 function runsBundledDriver(ctx: RunContext, reference: DriverReference): boolean {
   const { s3, command } = ctx.drivers.current(reference);
   return (s3 ?? command) !== undefined && servesExtension(ctx, reference);
-}
-
-/** The bundled driver inherits the shell's variables if it is started with `command`. Without any address, it uses Amazon S3. */
-function withImpliedAddress(driver: DriverSettings, granted: GrantedCredentials | null): DriverSettings {
-  const names = [s3Variables.endpoint, s3Variables.clientEndpoint, s3Variables.caFile];
-  const inherited = driver.s3 === undefined ? readStringMap(select(process.env, names)) : {};
-  const settings = { ...driver, environment: { ...inherited, ...driver.environment } };
-  const reported = stringAt(granted, "secrets", "endpoint") ?? "";
-  const hasAddress = (addressOf(settings) ?? storeSetting(settings, "clientEndpoint")) !== undefined;
-  if (hasAddress || !isAmazonEndpoint(reported)) return settings;
-  return { ...settings, environment: { ...settings.environment, [s3Variables.endpoint]: reported } };
 }
 
 /** Trusts only the store's own error document, as `status` does. `undefined` if the response proves nothing. */

@@ -1,8 +1,5 @@
 // integration/rotation/rejected-key.test.ts checks the Secrets, on a real store.
 import assert from "node:assert/strict";
-import { once } from "node:events";
-import { createServer } from "node:http";
-import type { AddressInfo } from "node:net";
 import { mock } from "node:test";
 import { kindOf } from "../../../../provider/plugin/kinds";
 import * as plugin from "../../../../provider/plugin/resource-calls";
@@ -15,60 +12,22 @@ import { StoringDriver } from "../../../support/models/objectstorage/storing-dri
 import { bucketAccessProvider } from "../../../support/providers";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
-
-const error = (code: string, message = "") =>
-  `<Error><Code>${code}</Code><Message>${message}</Message></Error>`;
-const rejections = {
-  unknown: [403, error("InvalidAccessKeyId")],
-  badSignature: [403, error("SignatureDoesNotMatch")],
-  unknownToR2: [401, error("Unauthorized")],
-  suspendedInCeph: [403, error("UserSuspended")],
-  expiredInGarage: [403, error("AccessDenied", "Forbidden: Access key GK1 has expired")],
-} as const;
-const withoutProof = {
-  proxyUnauthorized: [401, "Unauthorized"],
-  proxyForbidden: [403, "<html><body>InvalidAccessKeyId</body></html>"],
-  proxyDown: [502, "Bad Gateway"],
-  loginPage: [200, "<html><body>Sign in</body></html>"],
-  noBucket: [404, error("NoSuchBucket")],
-  malformedForR2: [400, error("InvalidArgument")],
-  reset: [0, ""],
-} as const;
-const responses = {
-  ...rejections,
-  ...withoutProof,
-  works: [200, "<ListBucketResult><Name>photos</Name></ListBucketResult>"],
-  narrow: [403, error("AccessDenied")],
-} as const;
-type Response = keyof typeof responses;
+import {
+  rejections,
+  useFakeListingStore,
+  withoutProof,
+  type Response,
+} from "../../../support/stores/fake-listing-store";
 
 describe("the trial of an adopted key, with a fake driver and a fake store [DATA-014]", () => {
   let driver: StoringDriver;
-  let endpoint: string;
-  /** The key of each request. A key's ID names the response that it gets. */
-  let requests: string[];
-  let override: (key: string) => Response | undefined;
-
-  const fakeStore = createServer((request, response) => {
-    const key = /Credential=(\w+)/.exec(request.headers.authorization ?? "")?.[1] ?? "";
-    requests.push(key);
-    const [status, body] = responses[override(key) ?? (key as Response)];
-    if (status === 0) response.destroy();
-    else response.writeHead(status).end(body);
-  });
+  const fakeStore = useFakeListingStore();
 
   before(async () => {
-    await once(fakeStore.listen(0, "127.0.0.1"), "listening");
-    endpoint = `http://127.0.0.1:${(fakeStore.address() as AddressInfo).port}`;
     driver = await new StoringDriver().start();
-  });
-  beforeEach(() => {
-    requests = [];
-    override = () => undefined;
   });
   afterEach(closeConnections);
   after(() => {
-    fakeStore.close();
     driver.fake.stop();
   });
 
@@ -78,14 +37,14 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
   const vendor = { s3: undefined };
   const program = (id: string, settings = {}): Properties => ({
     driver: driverReference(driver.fake.endpoint, {
-      s3: { endpoint },
+      s3: { endpoint: fakeStore.endpoint },
       retryBudgetSeconds: 0.001,
       ...settings,
     }),
     logicalName: "app",
     bucketName: "photos",
     bucketId: "photos",
-    defaultEndpoint: endpoint,
+    defaultEndpoint: fakeStore.endpoint,
     defaultRegion: "auto",
     ...key(id),
   });
@@ -110,7 +69,7 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     const stack = await deploy("works");
     await stack.up(key("narrow"));
     assert.deepEqual(
-      [stack.outputs["accessKeyId"], stack.warnings, requests],
+      [stack.outputs["accessKeyId"], stack.warnings, fakeStore.requests],
       ["narrow", [], ["works", "narrow"]],
     );
   });
@@ -119,7 +78,7 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     it(`takes ${id} for a rejection only if the same request succeeds with the old key`, async () => {
       const stack = await deploy("works");
       await assert.rejects(stack.up(key(id)), errorWith("KeyRejected", "succeeds with the old key"));
-      override = () => id as Response;
+      fakeStore.override = () => id as Response;
       for (const passing of [stack, await deploy(id)]) {
         await passing.up(key(id));
         assert.deepEqual([passing.outputs["accessKeyId"], passing.warnings], [id, []]);
@@ -129,10 +88,10 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
 
   it("adopts a key whose failure ends, or spreads to the old key", async () => {
     for (const later of ["works", "proxyDown"] as const) {
-      override = () => undefined;
+      fakeStore.override = () => undefined;
       const stack = await deploy("works", { retryBudgetSeconds: 120 });
-      requests = [];
-      override = () => (requests.length > 3 ? later : undefined);
+      fakeStore.requests = [];
+      fakeStore.override = () => (fakeStore.requests.length > 3 ? later : undefined);
       await stack.up(key("malformedForR2"));
       assert.equal(stack.outputs["accessKeyId"], "malformedForR2");
     }
@@ -152,38 +111,46 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
 
   it("sends nothing with verifyCredentials: false", async () => {
     const stack = await deploy("unknown", { verifyCredentials: false });
-    assert.deepEqual([stack.outputs["accessKeyId"], stack.warnings, requests], ["unknown", [], []]);
+    assert.deepEqual([stack.outputs["accessKeyId"], stack.warnings, fakeStore.requests], ["unknown", [], []]);
   });
 
   it("tries an unchanged key when the Driver gets another address, but not other credentials", async () => {
     const stack = await deploy("works");
-    override = () => "unknown";
+    fakeStore.override = () => "unknown";
     const driverWith = (s3: object) => ({ driver: program("", { s3 })["driver"] });
-    await stack.up(driverWith({ endpoint, accessKeyId: "other", secretAccessKey: "other-secret" }));
-    await assert.rejects(stack.up(driverWith({ endpoint: `${endpoint}/moved` })), errorWith("KeyRejected"));
+    await stack.up(
+      driverWith({ endpoint: fakeStore.endpoint, accessKeyId: "other", secretAccessKey: "other-secret" }),
+    );
+    await assert.rejects(
+      stack.up(driverWith({ endpoint: `${fakeStore.endpoint}/moved` })),
+      errorWith("KeyRejected"),
+    );
   });
 
   it("tries a key with a vendor's driver only under verifyCredentials", async () => {
-    await withEnvironment({ S3_DRIVER_S3_ENDPOINT: endpoint }, () => deploy("unknown", vendor));
-    assert.deepEqual(requests, []);
+    await withEnvironment({ S3_DRIVER_S3_ENDPOINT: fakeStore.endpoint }, () => deploy("unknown", vendor));
+    assert.deepEqual(fakeStore.requests, []);
     await assert.rejects(deploy("unknown", { ...vendor, verifyCredentials: true }), errorWith("KeyRejected"));
   });
 
   it("sends nothing if the environment turns it off", async () => {
     const stack = await deploy("works", { verifyCredentials: true });
     await withEnvironment({ PULUMI_COSI_VERIFY_CREDENTIALS: "false" }, () => stack.up(key("unknown")));
-    assert.deepEqual([stack.outputs["accessKeyId"], stack.warnings, requests], ["unknown", [], ["works"]]);
+    assert.deepEqual(
+      [stack.outputs["accessKeyId"], stack.warnings, fakeStore.requests],
+      ["unknown", [], ["works"]],
+    );
   });
 
   it("sends nothing in a preview, a refresh or a destroy, or for an unchanged key", async () => {
     const stack = await deploy("works");
-    override = () => "unknown";
+    fakeStore.override = () => "unknown";
     assert.equal(await stack.hasChanges(key("unknown")), true);
     await stack.up({ endpointOverride: "https://s3.example.com" });
     assert.equal(stack.outputs["endpoint"], "https://s3.example.com");
     await stack.refresh();
     await stack.destroy();
-    assert.deepEqual(requests, ["works"]);
+    assert.deepEqual(fakeStore.requests, ["works"]);
   });
 
   it("tries a key once for all accesses that have it", async () => {
@@ -194,7 +161,7 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
         ...{ logicalName: name, bucketName: name, bucketId: name },
       });
     await printed(() => Promise.all(["photos", "logs", "scans"].map(create)));
-    assert.deepEqual(requests, ["works"]);
+    assert.deepEqual(fakeStore.requests, ["works"]);
   });
 
   it("keeps a working key in the plugin too", async () => {
@@ -203,8 +170,14 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     const check = async (olds: Properties, id: string) => {
       beginRun();
       const urn = "urn:pulumi:dev::shop::cosi:index:BucketAccess::app";
-      return (await plugin.check(ctx, kind, urn, olds, { bucket, endpoint, region: "auto", ...key(id) }))
-        .inputs;
+      return (
+        await plugin.check(ctx, kind, urn, olds, {
+          bucket,
+          endpoint: fakeStore.endpoint,
+          region: "auto",
+          ...key(id),
+        })
+      ).inputs;
     };
     const inputs = await check({}, "works");
     const { id, outputs } = await plugin.create(ctx, kind, inputs);
@@ -220,7 +193,7 @@ describe("the trial of an adopted key, with a fake driver and a fake store [DATA
     useFakeClock();
     // Each response takes ten seconds.
     const start = Date.now();
-    override = (id) => {
+    fakeStore.override = (id) => {
       mock.timers.setTime(Date.now() + 10_000);
       return id === "unknownToR2" && Date.now() - start > 65_000 ? "works" : undefined;
     };
