@@ -5,6 +5,7 @@ import { split } from "../provider/util/select";
 import { dynamicPrefix } from "../provider/util/type-token";
 import { isSecretOutput, plainProperties, readRecord } from "../provider/util/values";
 import { FakeBackend } from "./fake-backend";
+import { checkInputs } from "./input-checks";
 import { resourceMocks } from "./resource-mocks";
 
 /** A result of {@link OwnMocks.newResource}. */
@@ -25,7 +26,8 @@ export interface OwnMocks extends Partial<Omit<pulumi.runtime.Mocks, "newResourc
 
 /**
  * Replaces `pulumi.runtime.setMocks` in unit tests. It supplies the outputs that a driver, a controller and a cluster
- * would return, and contacts none of them. Call it before the program creates a resource.
+ * would return, and contacts none of them. It rejects the inputs that a preview rejects for one resource, such as an
+ * invalid bucket name. Call it before the program creates a resource.
  *
  * @example
  * ```ts
@@ -63,6 +65,7 @@ export function withMocks(own: OwnMocks = {}): pulumi.runtime.Mocks {
         ? resourceMocks.get(type.slice(dynamicPrefix.length))
         : undefined;
       if (mock === undefined) return { id, state };
+      await checkInputs(inputs);
       // Ordinary mocks return every input, which overrides nothing.
       const [, overrides] = split(
         state,

@@ -12,11 +12,12 @@ import { recordUnusedAliases } from "./late-alias";
 import { checkData } from "./left-data";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { raiseProgramStop } from "./program-stop";
+import { providerFileOf } from "./provider-source";
 import { withReplaceWithAdvice } from "./replace-with-advice";
 import { guardNamespace } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
-import { plainProperties, readRecord, readString, sameValue, withoutNulls } from "../util/values";
+import { plainProperties, readRecord, sameValue, withoutNulls } from "../util/values";
 import { moveNotesInput, type EmptyData, type Outline } from "../run/data-moves";
 import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
@@ -68,8 +69,7 @@ function inPluginIfAny<Inputs extends object, Outputs extends object>(
     async (...args: Args): Promise<Result> => {
       exitWithEngine();
       // The last argument is the newest set of properties.
-      const source = readString(readRecord(args.at(-1))["__provider"]);
-      const [, file] = /"pulumi-cosi\/provider\/([\w/-]+)"/.exec(source) ?? [];
+      const file = providerFileOf(args.at(-1));
       if (file === undefined) return local(...args);
       const call = { file, method, args, config: ctx.clusters.stackConfig() };
       const reply = await plugin.call(call).catch((error: unknown) => {

@@ -10,6 +10,7 @@ import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { inheritedStopInput } from "./program-stop";
 import { checkInstallation } from "./project-installation";
+import { providerSource } from "./provider-source";
 import { newProviderInput } from "./replaced-provider";
 import { registerWithoutTraces, requirePrivateFields, saveTraceSettings, typeToken } from "./sdk-workarounds";
 import { replacesOnChangesInput } from "./shown-changes";
@@ -81,7 +82,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
           ...newProviderInput(opts?.parent, props),
           ...previewOutputs(),
           ...(opts?.replaceOnChanges?.length ? { [replacesOnChangesInput]: true } : {}),
-          __provider: `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`,
+          __provider: providerSource(file),
         },
         withInheritedAliases(token, name, opts ?? {}),
       );

@@ -11,6 +11,7 @@ import { setMocks, type OwnMocks } from "../../testing";
 import { resourceMocks } from "../../testing/resource-mocks";
 import { everyComponent } from "../support/programs/components/every-component";
 import { errorWith } from "../support/errors";
+import { printed } from "../support/lifecycle";
 
 const { objectstorage, objectbucket, deployment, cosi20200708: api202007, cosi20200227: api202002 } = cosi;
 const namespace = "shop";
@@ -125,7 +126,7 @@ function controllerMode(): pulumi.Resource[] {
       extraKeys: ["aws-environment"],
     }),
     new objectbucket.ObjectBucketClaim("logs", { ...claim, generateBucketName: "logs" }),
-    new objectbucket.ObjectBucketClaim("own", { ...claim, bucketName: "own-logs", secretName: "own" }),
+    new objectbucket.ObjectBucketClaim("own", { ...claim, bucketName: "own-logs", secretName: "own-app" }),
   ];
 }
 
@@ -285,6 +286,7 @@ describe("pulumi-cosi/testing", () => {
         new cosi.objectbucket.ObjectBucketClaim("logs", {
           ...options,
           name: "logs",
+          generateBucketName: "logs",
           storageClass: new cosi.objectbucket.StorageClass("narrow", { driver, parameters }),
         }),
       ];
@@ -455,6 +457,58 @@ describe("pulumi-cosi/testing", () => {
         assert.deepEqual(found, expected);
       }
     }
+  });
+
+  for (const isPreview of [false, true]) {
+    it(`rejects the inputs that a provider rejects, in ${isPreview ? "a preview" : "an update"}`, async () => {
+      const withDriver = (args: object) => () => [
+        new cosi.AppBucket("photos", { namespace, driver: new cosi.Driver("store", { s3 }), ...args }),
+      ];
+      const cases: [program: () => pulumi.Resource[], problem: RegExp][] = [
+        [withDriver({ bucketName: "acme_shop_photos" }), /\[InvalidArgument\] .*acme_shop_photos/],
+        [withDriver({ bucketName: pulumi.secret("acme_shop_photos") }), /\[InvalidArgument\] (bucketN|n)ame/],
+        [withDriver({ settings: { quota: { maxSize: "plenty" } } }), /\[InvalidArgument\] .*maxSize/],
+        [withDriver({ prefix: pulumi.output<string>(undefined as never) }), /\[MissingOutput\]/],
+        [() => appDatabase({ connectionLimit: -5 }), /\[InvalidArgument\] .*connectionLimit/],
+        [
+          () => [new cosi.AppBucket("logs", { namespace, storageClassName: "rook", timeoutSeconds: 0 })],
+          /\[InvalidArgument\] timeoutSeconds/,
+        ],
+      ];
+      for (const [program, problem] of cases) {
+        await setMocks({}, "project", "stack", isPreview);
+        await assert.rejects(outputsOf(program), problem);
+      }
+    });
+  }
+
+  it("accepts a name that a preview does not know yet", async () => {
+    await setMocks(
+      { newResource: ({ name }) => (name === "id" ? { state: {} } : undefined) },
+      "a",
+      "b",
+      true,
+    );
+    const [photos] = await outputsOf(() => {
+      const other = new OtherResource("random:index:RandomId", "id", { hex: undefined });
+      const bucketName = Reflect.get(other, "hex") as pulumi.Output<string>;
+      const driver = new cosi.Driver("store", { s3 });
+      return [new cosi.AppBucket("photos", { namespace, driver, bucketName })];
+    });
+    assert.match(String(photos?.["urn"]), /AppBucket::photos$/);
+  });
+
+  it("accepts a loopback address, and the same names in a second program, without a warning", async () => {
+    await setMocks();
+    const program = (name: string) => () => {
+      const driver = new cosi.Driver("store", { s3: { ...s3, endpoint: "http://localhost:9000" } });
+      return [new cosi.AppBucket(name, { namespace, driver, bucketName: "photos", secretName: "photos" })];
+    };
+    const lines = await printed(async () => {
+      for (const name of ["first", "second"])
+        assert.equal((await outputsOf(program(name)))[0]?.["bucketName"], "photos");
+    });
+    assert.deepEqual(lines, []);
   });
 
   it("still rejects invalid arguments", async () => {

@@ -3,7 +3,7 @@ import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "../../../index";
 import { databaseKeys } from "../../../components/secrets/database-keys";
 import { valueWithoutDependencies as valueOf } from "../../../provider/pulumi/sdk-workarounds";
-import { setMocks } from "../../../testing";
+import { setMocks, withMocks } from "../../../testing";
 
 describe("podInputs", () => {
   it("merges buckets, a database and the user's annotations, and lists each component once", async () => {
@@ -84,10 +84,14 @@ describe("podInputs", () => {
 
   it("stops only for a bucket or database that no variable names", async () => {
     const stops: string[] = [];
-    await setMocks({
-      newResource({ type, inputs }) {
-        if (type.endsWith("cosi:Stop")) stops.push(JSON.stringify(inputs));
-        return undefined;
+    const mocks = withMocks();
+    // The package's mocks would fail at the first stop.
+    await pulumi.runtime.setMocks({
+      call: (args) => mocks.call(args),
+      newResource(args) {
+        if (!args.type.endsWith("cosi:Stop")) return mocks.newResource(args);
+        stops.push(JSON.stringify(args.inputs));
+        return { id: args.name, state: {} };
       },
     });
     await pulumi.runtime.runInPulumiStack(async () => {
