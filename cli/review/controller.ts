@@ -4,7 +4,7 @@ import { takeoverRisk } from "../../provider/util/takeover-risk";
 import { canonical } from "../../provider/util/values";
 import type { Finding } from "./finding";
 import type { PlannedState, PlannedStep } from "./preview";
-import { dataId, subjectOf } from "./resources";
+import { dataId, declaredUrn, subjectOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden } from "./values";
 
 /** True for a controller-mode claim or access. */
@@ -86,19 +86,30 @@ function policyReset(step: PlannedStep, { inputs }: PlannedState): Risk | undefi
   return { object, what, why: "its class changes to Delete, which Rook applies to existing claims" };
 }
 
-/** A resource that is renamed without an alias keeps its object, so its create and delete amount to an update. */
+/**
+ * A resource that is renamed without an alias, but names the same object, never deletes that object. Its create and
+ * delete are merged into an update, and so are those of its siblings. `missing-aliases.ts` says if that update fails.
+ */
 function mergeRenames(steps: readonly PlannedStep[]): PlannedStep[] {
-  const deletes = steps.filter((step) => isControlled(step) && step.op === "delete" && !step.deletesAtOnce);
-  const byObject = new Map(deletes.map((step) => [objectKey(step, step.before), step]));
-  const merged = new Set<PlannedStep>();
+  const deletes = steps.filter(({ op, deletesAtOnce }) => op === "delete" && !deletesAtOnce);
+  const creates = steps.filter(({ op }) => op === "create");
+  const byObject = new Map(deletes.filter(isControlled).map((step) => [objectKey(step, step.before), step]));
+  const pairs = new Map(
+    creates.filter(isControlled).map((step) => [step, byObject.get(objectKey(step, step.after))]),
+  );
+  const formerParents = new Map(
+    [...pairs].flatMap(([step, old]) => (old ? [[declaredUrn(step), declaredUrn(old)] as const] : [])),
+  );
+  const byParent = new Map(deletes.map((step) => [`${step.type} ${declaredUrn(step)}`, step]));
+  for (const step of creates.filter((each) => !isControlled(each) && declaredUrn(each) !== each.urn))
+    pairs.set(step, byParent.get(`${step.type} ${formerParents.get(declaredUrn(step)) ?? ""}`));
+  const merged = new Set(pairs.values());
   return steps
+    .filter((step) => !merged.has(step))
     .map((step) => {
-      const old = step.op === "create" ? byObject.get(objectKey(step, step.after)) : undefined;
-      if (old === undefined) return step;
-      merged.add(old);
-      return { ...step, op: "update", before: old.before };
-    })
-    .filter((step) => !merged.has(step));
+      const removed = pairs.get(step);
+      return removed === undefined ? step : { ...step, op: "update", before: removed.before, removed };
+    });
 }
 
 /** Identifies a Kubernetes object. An identity with hidden parts matches nothing. */

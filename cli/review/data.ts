@@ -1,3 +1,4 @@
+import { isControlled } from "./controller";
 import { dropsTables } from "./databases";
 import {
   deletedUrns,
@@ -7,6 +8,7 @@ import {
   type RetainingOption,
 } from "./deletion";
 import type { Finding } from "./finding";
+import { findLeftByAdopters } from "./former-adopters";
 import { findNewOwners, type HasNewOwner } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
 import { dataId, isAccess, isData, isGuestAccess, nounOf, reasonOf, subjectOf } from "./resources";
@@ -16,13 +18,14 @@ import { hiddenOrValue, knownProperties, readableText } from "./values";
 export function dataFindings(steps: readonly PlannedStep[]): Finding[] {
   const hasNewOwner = findNewOwners(steps);
   const deleted = deletedUrns(steps);
+  const isLeftByAdopter = findLeftByAdopters(steps);
   return steps
     .filter(({ op }) => op === "delete" || op === "replace")
     .flatMap((step) => {
       const { before } = step;
       if (before === undefined) return [];
       const option = retainingOption(before, deleted);
-      if (isData(step)) return dataFinding(step, before, option, hasNewOwner);
+      if (isData(step)) return dataFinding(step, before, option, hasNewOwner, isLeftByAdopter(step));
       return isAccess(step) && option === undefined ? sharedBucketFinding(step, before) : [];
     });
 }
@@ -32,9 +35,10 @@ function dataFinding(
   before: PlannedState,
   option: RetainingOption | undefined,
   hasNewOwner: HasNewOwner,
+  isLeftByAdopter: boolean,
 ): Finding[] {
   const outcome = stepOutcome(step, before);
-  const isDeleted = outcome !== "kept" && option === undefined;
+  const isDeleted = outcome !== "kept" && option === undefined && !isLeftByAdopter;
   if (outcome === "adopted" || hasNewOwner(step, isDeleted)) return [];
   const id = dataId(step);
   const subject = `${nounOf(step)} ${id}`;
@@ -50,6 +54,10 @@ function dataFinding(
     return [finding("orphaned-data", what)];
   }
   if (outcome === "kept") return [finding("orphaned-data", `${subject} is retained but no longer managed`)];
+  if (isLeftByAdopter) {
+    const what = `${subject} is retained but no longer managed, because a resource that had adopted it moves to other data`;
+    return [finding("orphaned-data", what)];
+  }
   const verb = outcome === "deleted" ? "is" : "may be";
   const [setting, parameter] = ["settings", "parameters"].map((input) =>
     hiddenOrValue(knownProperties(before), `${input}.emptyOnDelete`),
@@ -86,8 +94,9 @@ function uncertainty(outcome: DataOutcome): string {
 }
 
 /** A replacement retains the old data if the state or the program says `Retain`. */
-export function stepOutcome({ op, after }: PlannedStep, before: PlannedState): DataOutcome {
-  if (op !== "replace" || after === undefined) return storedOutcome(before);
+export function stepOutcome({ op, type, after }: PlannedStep, before: PlannedState): DataOutcome {
+  // In controller mode, the program has no policy.
+  if (op !== "replace" || after === undefined || isControlled({ type })) return storedOutcome(before);
   // Under --replace, the provider may not match a renamed resource to its old state. Neither can another provider process.
   const isMatched =
     before.links.provider === after.links.provider &&

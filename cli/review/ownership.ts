@@ -125,7 +125,7 @@ function requestedBy({ op, after }: PlannedStep): BackendIds {
   return { process: after.links.provider, driver, ids: [name] };
 }
 
-function existingId({ inputs }: PlannedState): unknown {
+export function existingId({ inputs }: PlannedState): unknown {
   return inputs["existingBucketId"] ?? inputs["existingDeploymentId"] ?? undefined;
 }
 

@@ -12,6 +12,8 @@ export interface PlannedState {
   readonly retainOnDelete: boolean;
   /** Empty for components, and before the resource is created. */
   readonly id: string;
+  /** The time of the resource's create. */
+  readonly created?: string | undefined;
   readonly links: Links;
 }
 
@@ -50,6 +52,10 @@ export interface PlannedStep {
   readonly order: "createFirst" | "deleteFirst" | undefined;
   /** URNs of the resources that can have caused a replacement: the sources of its `replaceReasons`, or of any input. */
   readonly replaceSources: readonly string[];
+  /** The arguments whose change replaces a claim or its access, such as `class standard → limited`. */
+  readonly cause?: string;
+  /** Controller mode: the step is a create, and stands as an update of this removed resource, whose object it names. */
+  readonly removed?: PlannedStep;
 }
 
 /** The preview failed or cannot be read. */
@@ -81,7 +87,29 @@ export function readConfiguredPreview(
     throw new PreviewError(`${source} has no steps. Pass the complete output of pulumi preview --json.`);
   }
   const leaveData = new LeaveData(nonEmpty(readString(readRecord(document["config"])[leaveDataKey])));
-  return { steps: mergeReplacements(steps.map((step) => readStep(step, source))), leaveData };
+  const aliases = appliedAliases(steps);
+  const read = steps.map((step) => withPresentUrns(readStep(step, source), aliases));
+  return { steps: mergeReplacements(read), leaveData };
+}
+
+/** The new URN of each resource that an alias renames or moves, by its old URN. */
+function appliedAliases(steps: readonly unknown[]): ReadonlyMap<string, string> {
+  return new Map(
+    steps.map(readRecord).flatMap(({ urn, oldState }) => {
+      const [former, present] = [readString(readRecord(oldState)["urn"]), readString(urn)];
+      return former === "" || former === present ? [] : [[former, present] as const];
+    }),
+  );
+}
+
+/** Pulumi lists the delete of a replaced resource under its old URN, and old states have the old URNs of dependencies. */
+function withPresentUrns(step: PlannedStep, aliases: ReadonlyMap<string, string>): PlannedStep {
+  const { urn, before, replaceSources: sources } = step;
+  if (before === undefined || aliases.size === 0) return step;
+  const present = (former: string) => aliases.get(former) ?? former;
+  const { dependsOn, keySources = [] } = before.links;
+  const links = { ...before.links, dependsOn: dependsOn.map(present), keySources: keySources.map(present) };
+  return { ...step, urn: present(urn), before: { ...before, links }, replaceSources: sources.map(present) };
 }
 
 const partsOfReplacement = ["create-replacement", "delete-replaced"];
@@ -194,13 +222,14 @@ function replaceSources(state: unknown, reasons: readonly string[]): string[] {
 
 /** @param type Used if the state has no type of its own. The two differ after an alias. */
 export function readState(state: Readonly<Record<string, unknown>>, type: string): PlannedState {
-  const { inputs, outputs, retainOnDelete, id, type: own } = state;
+  const { inputs, outputs, retainOnDelete, id, created, type: own } = state;
   const written = typeof own === "string" && own !== "" ? own : type;
   return {
     inputs: isRecord(inputs) ? readStoredInputs(inputs, written) : {},
     outputs: isRecord(outputs) ? readStoredOutputs(outputs, written) : {},
     retainOnDelete: retainOnDelete === true,
     id: typeof id === "string" ? id : "",
+    created: nonEmpty(readString(created)),
     links: linksOf(state),
   };
 }

@@ -31,11 +31,19 @@ export function findRenames(steps: readonly PlannedStep[]): ReadonlyMap<string, 
   const candidates = Map.groupBy(mainSteps(added), kindOf);
   const renames = new Map<string, Rename>();
   const usesPlugin = steps.some(isFromPlugin);
-  for (const old of mainSteps(removed)) {
-    const alike = (candidates.get(kindOf(old)) ?? []).filter(({ after }) => isAlike(old.before, after));
-    const moved = alike.filter(({ name }) => name === old.name);
-    const pairs = (moved.length > 0 ? moved : alike).slice(0, maxCandidates).flatMap((step) => {
-      const [from, to] = [removed.get(declaredUrn(old)), added.get(declaredUrn(step))];
+  const successors = new Map(
+    mainSteps(removed).map((old) => {
+      const alike = (candidates.get(kindOf(old)) ?? []).filter(({ after }) => isAlike(old.before, after));
+      const moved = alike.filter(({ name }) => name === old.name);
+      return [declaredUrn(old), (moved.length > 0 ? moved : alike).slice(0, maxCandidates)];
+    }),
+  );
+  for (const step of steps) if (step.removed !== undefined) successors.set(declaredUrn(step.removed), [step]);
+  // After the failed update, the new component is in the state.
+  const declared = new Map(steps.filter(({ after }) => after !== undefined).map((step) => [step.urn, step]));
+  for (const [old, possible] of successors) {
+    const pairs = possible.flatMap((step) => {
+      const [from, to] = [removed.get(old), declared.get(declaredUrn(step))];
       return from === undefined || to === undefined ? [] : [outermost({ from, to }, removed, added)];
     });
     const [first] = pairs;
@@ -44,7 +52,7 @@ export function findRenames(steps: readonly PlannedStep[]): ReadonlyMap<string, 
     const to = pairs
       .filter((pair) => aliasOption(aliasOf(pair)) === aliasOption(alias))
       .map((pair) => describeUrn(pair.to.urn));
-    renames.set(declaredUrn(old), {
+    renames.set(old, {
       to: [...new Set(to)],
       option: aliasOption(alias),
       ...(usesPlugin ? { pythonOption: pythonAliasOption(alias) } : {}),

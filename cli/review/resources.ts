@@ -98,6 +98,7 @@ export function reasonOf(step: PlannedStep): string {
   const { op, replaceReasons, isLeftOver } = step;
   if (isLeftOver) return "an earlier update replaced it";
   if (op === "delete") return "removed from the program";
+  if (step.cause !== undefined) return step.cause;
   const named = replaceReasons
     .filter((reason) => reason !== "__provider")
     .map((reason) => causeName(step, reason));
@@ -108,7 +109,7 @@ export function reasonOf(step: PlannedStep): string {
 
 /** A replacing input in the program's terms. An access copies the name and the ID from its bucket, so no program sets them. */
 function causeName(step: PlannedStep, input: string): string {
-  if (isAccess(step) && /^(bucket|deployment)(Name|Id)$/.test(input)) return `its ${nounOf(step)}`;
+  if (isAccess(step) && /^((bucket|deployment)(Name|Id)|claimUid)$/.test(input)) return `its ${nounOf(step)}`;
   return isData(step) && input === "name" ? nameInputOf(step.before?.links.parent) : input;
 }
 

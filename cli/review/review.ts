@@ -1,3 +1,4 @@
+import { withCauses } from "./causes";
 import { classFindings } from "./classes";
 import { normalizeSteps, operatorFindings } from "./controller";
 import { credentialFindings } from "./credentials";
@@ -5,6 +6,7 @@ import { dataFindings } from "./data";
 import { databaseFindings } from "./databases";
 import { categories, type Finding, type ReportedFinding } from "./finding";
 import { lateAliasFindings } from "./late-aliases";
+import { missingAliasFindings } from "./missing-aliases";
 import { otherProviderFindings } from "./other-providers";
 import { transferFindings } from "./ownership-transfer";
 import { parameterFindings } from "./parameters";
@@ -30,10 +32,11 @@ export interface Review {
 /** Derives the data, credential and access changes from a preview. @throws PreviewError */
 export function review(planned: readonly PlannedStep[]): Review {
   validateSteps(planned);
-  const steps = normalizeSteps(planned);
+  const steps = withCauses(normalizeSteps(planned));
   const found = [
     ...dataFindings(steps),
     ...lateAliasFindings(steps),
+    ...missingAliasFindings(steps),
     ...switchFindings(steps),
     ...workloadFindings(steps),
     ...otherProviderFindings(steps),

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { graphOf } from "../graph/fixtures";
-import { findingsOf, found, step } from "./steps";
+import { findingsOf, found, secretOfState, step, unknownText } from "./steps";
 
 const prefix = "pulumi-nodejs:dynamic/cosi/controller:";
 const [claim, obc, access] = [`${prefix}BucketClaim`, `${prefix}ObjectBucketClaim`, `${prefix}BucketAccess`];
@@ -56,6 +56,31 @@ describe("review and graph in controller mode", () => {
     for (const other of [{ namespace: "lab" }, { kubernetes: { context: "other" } }]) {
       assert.deepEqual(renamed({ ...photos, ...other }), ["data-loss BucketClaim old"]);
     }
+  });
+
+  it("reports a rename without an alias unless the claim returns to its first name or is lost", () => {
+    const of = (name: string) => ({ ...photos, resource: `cosi:objectstorage:BucketClaim::${name}` });
+    const renamed = (first: string, more = {}) =>
+      found(
+        step("create", claim, "new", undefined, of("new")),
+        step("delete", claim, "old", of(first), undefined, {
+          outputs: { ...bound("Delete").outputs, ...more },
+        }),
+      );
+    assert.deepEqual(renamed("old"), ["workload-disrupted BucketClaim old"]);
+    assert.deepEqual([renamed("new"), renamed("old", { lost: true })], [[], []]);
+  });
+
+  it("names the changed arguments of a replacement, but no hidden value", () => {
+    const reasonOf = (inputs: object, reason: string) =>
+      findingsOf({
+        ...step("replace", claim, "c", photos, { ...photos, ...inputs }, bound("Delete")),
+        replaceReasons: [reason],
+      })[0]?.why;
+    assert.equal(reasonOf({ namespace: "lab" }, "namespace"), "namespace shop → lab");
+    assert.equal(reasonOf({ spec: { bucketClassName: "safe" } }, "spec"), "class gold → safe");
+    for (const hidden of ["[secret]", secretOfState, unknownText])
+      assert.equal(reasonOf({ spec: { bucketClassName: hidden } }, "spec"), "spec changed");
   });
 
   it("reports the credentials and additionalConfig of an ObjectBucketClaim", () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../tools/local/postgres";
 import { environmentOf } from "../../../tools/local/postgres-access";
+import { reviewOf } from "../../support/cli/review";
 import { query } from "../../support/drivers/postgres-query";
 import { useMemoryStack } from "../../support/memory-stack";
 import type { Declaration } from "../../support/sequences/executors/executor";
@@ -52,11 +53,19 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
   }
   const objects = async () => (await store().view("photos")).objects;
 
+  /** What the review says about the owner's bucket. */
+  async function predicted(program: readonly Declaration[]): Promise<string | undefined> {
+    let preview = "";
+    await up(program, { previewOnly: true, onPreview: (json) => (preview = json) });
+    return /: bucket photos is (deleted|retained)/.exec((await reviewOf(["-"], preview)).out)?.[1];
+  }
+
   for (const [title, adopter] of Object.entries(adopters)) {
     describe(`that is ${title}`, () => {
       beforeEach(() => deploy(adopter("photos")));
 
-      it("retains the bucket", async () => {
+      it("retains the bucket, as the review predicts", async () => {
+        assert.equal(await predicted([other, ...adopter("videos")]), "retained");
         assert.match(await up([other, ...adopter("videos")]), retained);
         assert.deepEqual(await objects(), seedObjects);
       });
@@ -64,6 +73,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
       it("retains it if the update fails at each delete in turn, and is repeated", async () => {
         const program = [other, ...adopter("videos")];
         await failingUp(program, failingDelete(1));
+        assert.equal(await predicted(program), "retained");
         // Each of these runs completes one delete.
         const outputs: string[] = [];
         while (outputs.at(-1)?.includes("the injected fault") ?? true)
@@ -75,6 +85,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
 
       it("is not mistaken for a removal of the owner in a later update, which deletes the bucket", async () => {
         await up([...adopter("videos"), owner, other]);
+        assert.equal(await predicted([other, ...adopter("videos")]), "deleted");
         await up([other, ...adopter("videos")]);
         assert.deepEqual(await store().buckets(), ["videos"]);
       });
@@ -96,12 +107,14 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
     await up([other, ...app("videos")]);
     const heir = declare("Bucket", "heir", { ...disposable, name: "photos", protectData: false });
     await up([other, ...app("videos"), heir]);
+    assert.equal(await predicted([other, ...app("videos")]), "deleted");
     await up([other, ...app("videos")]);
     assert.deepEqual(await store().buckets(), ["videos"]);
   });
 
   it("does not call the bucket retained if it removes the adopter too, and so deletes the bucket", async () => {
     await deploy(app("photos"));
+    assert.equal(await predicted([other]), "deleted");
     assert.doesNotMatch(await up([other]), /retained/i);
     assert.deepEqual(await store().buckets(), ["videos"]);
   });

@@ -22,7 +22,9 @@ new BucketAccess("rw", {
   namespace, bucketClaim: photos, bucketAccessClassName: "keys", credentialsSecretName: "creds",
   rotation: { trigger: String(changed) },
 });
-new BucketClaim(changed ? "renamed" : "original", { mode, namespace, name: "kept", bucketClassName: "gold", protocols });
+new BucketClaim(changed ? "renamed" : "original", { mode, namespace, name: "kept", bucketClassName: "gold", protocols }, {
+  aliases: changed ? [{ name: "original" }] : [],
+});
 if (!changed) {
   new cosi.objectbucket.ObjectBucketClaim("old", { mode, namespace, storageClassName: "gold", generateBucketName: "old" });
 }

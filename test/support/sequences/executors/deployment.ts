@@ -44,6 +44,8 @@ export class Deployment {
   readonly #deletedEarly = new Set<string>();
   readonly #targeted = new Set<string>();
   #renamed = new Map<string, string>();
+  /** The links of the old entries before any alias, which a preview shows. */
+  readonly #storedLinks: ReadonlyMap<Entry, ReturnType<typeof linksOf>>;
   readonly #skippedCreates = new Set<string>();
   /** The steps so far, as `pulumi preview --json --show-replacement-steps --show-sames` lists them. */
   readonly steps: object[] = [];
@@ -56,6 +58,7 @@ export class Deployment {
     private readonly options: Pick<Invocation, "targets" | "replace"> & { readonly isPreview: boolean },
   ) {
     this.#olds = [...state];
+    this.#storedLinks = new Map(state.map((entry) => [entry, linksOf(entry)]));
   }
 
   /** The checkpoint, also after a failure. */
@@ -222,14 +225,7 @@ export class Deployment {
     if (former === undefined || former === urn) return find(urn);
     this.#renamed.set(urn, former);
     for (const entry of this.#olds) {
-      const { parent, dependencies, propertyDependencies, replaceWith } = entry;
-      const links = JSON.stringify({
-        urn: entry.urn,
-        parent,
-        dependencies,
-        propertyDependencies,
-        replaceWith,
-      });
+      const links = JSON.stringify(linksOf(entry));
       // In place, because planned steps refer to the entries.
       Object.assign(entry, JSON.parse(links.replaceAll(`"${former}"`, () => `"${urn}"`)));
     }
@@ -269,12 +265,13 @@ export class Deployment {
       (entry) =>
         entry && {
           ...entry,
+          ...(entry === old && this.#storedLinks.get(entry)),
           custom: entry.isCustom,
           delete: entry.isPendingDelete === true && !this.#replaced.has(entry.urn),
           ...(entry === now && { id: "", outputs: {} }),
         },
     );
-    const urn = (now ?? old)?.urn ?? "";
+    const urn = (newState ?? oldState)?.urn ?? "";
     if (op === "replace") this.steps.push({ op: "create-replacement", urn, oldState, newState });
     this.steps.push({ op, urn, oldState, newState, replaceReasons: this.#replaced.get(urn) });
   }
@@ -292,6 +289,10 @@ export class Deployment {
   #isTarget(urn: string): boolean {
     return this.options.targets?.some((end) => urn.endsWith(end)) ?? true;
   }
+}
+
+function linksOf({ urn, parent, dependencies, propertyDependencies, replaceWith }: Entry) {
+  return { urn, parent, dependencies, propertyDependencies, replaceWith };
 }
 
 /** Pulumi deletes in layers, starting with the entries that have the longest chain of deleted dependencies. */
