@@ -12,6 +12,9 @@ import { createScope, requireArguments, requireSupported, type AppScope } from "
 import type { Storage } from "./storage";
 import { workloadSecret } from "./workload-secret";
 
+/** The access class is absent: ignoring a narrower one would leave the key its wider rights. */
+const ignorable = ["bucketClassName", "deletionPolicy", "protectData", "settings", "storageClassName"];
+
 /**
  * A bucket, a key for it, and a Secret that a workload reads with `envFrom`.
  *
@@ -49,7 +52,7 @@ export class AppBucket extends AppWorkload {
       return chosen;
     });
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
-    const scope = createScope(named, place, opts, ["deletionPolicy", "protectData", "settings"]);
+    const scope = createScope(named, place, opts, ignorable);
     const declareSecret = workloadSecret(scope, given);
     this.scope = scope;
     if (given.driver !== undefined) this.storage = driverStorage(scope, given, given.driver);

@@ -1,6 +1,7 @@
 // The two sources in which the cluster's controller provisions the bucket.
 import * as pulumi from "@pulumi/pulumi";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
+import type { AppSource } from "../../provider/pulumi/app-source";
 import { valueWithoutDependencies } from "../../provider/pulumi/sdk-workarounds";
 import {
   ControlledBucketAccess,
@@ -35,7 +36,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       // A dependency would let `--target-dependents` delete the claim along with the access class.
       __accessClassName: valueWithoutDependencies(accessClassName),
     },
-    { ...childOptions(scope, "protectData"), aliases: otherSources("bucketClassName") },
+    claimOptions(scope, "bucketClassName"),
   );
 
   const bucketName = givenBucketName(scope, args) ?? claimedBucketName(claim);
@@ -69,7 +70,11 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
         rotation,
         workloadSecret: secretLocation(workload, access),
       },
-      { ...childOptions(workload, "rotation"), transformations: [replaceableKey] },
+      {
+        parent: workload.component,
+        ...ignoreChangesFor(workload, sameNames("rotation")),
+        transformations: [replaceableKey],
+      },
     );
     return grantOf(objects, givenBucketName(workload, access) ?? bucketName, credentials);
   }
@@ -97,7 +102,7 @@ export function storageClassStorage(scope: AppScope, args: AppBucketArgs): Stora
       protectData: args.protectData,
       ...(args.restartWorkloads === undefined ? {} : { workloadSecret: secretLocation(scope, args) }),
     },
-    { ...childOptions(scope, "protectData"), aliases: otherSources("storageClassName") },
+    claimOptions(scope, "storageClassName"),
   );
   return {
     source: "storageClassName",
@@ -142,8 +147,12 @@ function objectName({ logicalName }: AppScope): string {
     .replace(/^-|-$/g, "");
 }
 
-function childOptions(scope: AppScope, ignorable: string): pulumi.CustomResourceOptions {
-  return { parent: scope.component, ...ignoreChangesFor(scope, sameNames(ignorable)) };
+function claimOptions(scope: AppScope, source: Exclude<AppSource, "driver">): pulumi.CustomResourceOptions {
+  return {
+    parent: scope.component,
+    aliases: otherSources(source),
+    ...ignoreChangesFor(scope, { ...sameNames("protectData"), [source]: [`spec.${source}`] }),
+  };
 }
 
 function grantOf(

@@ -32,8 +32,16 @@ function componentOf(inputs: object): string {
   return readString(resource ?? parent);
 }
 
+/** The fields that only the claim of one source has. `ignoreChanges` drops a class that the old claim did not have. */
+const claimFields = {
+  bucketClassName: ["bucketClassName", "protocols"],
+  storageClassName: ["storageClassName", "bucketName", "generateBucketName"],
+};
+
 function sourceOf(inputs: object): AppSource | undefined {
   const { driver, spec } = readRecord(inputs);
   if (driver !== undefined) return "driver";
-  return (["bucketClassName", "storageClassName"] as const).find((name) => name in readRecord(spec));
+  return (["bucketClassName", "storageClassName"] as const).find((source) =>
+    claimFields[source].some((field) => field in readRecord(spec)),
+  );
 }

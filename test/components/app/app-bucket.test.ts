@@ -253,6 +253,30 @@ describe("AppBucket", () => {
     );
   });
 
+  it("ignores a change of the bucket's class with any source, but never one of the access class", async () => {
+    const ignored: string[] = [];
+    const record: pulumi.ResourceTransformation = ({ type, opts }) => {
+      if (type.includes("dynamic"))
+        ignored.push(...(opts.ignoreChanges ?? []).map((path) => `${type.replace(/.*:/, "")} ${path}`));
+      return undefined;
+    };
+    const classes = { namespace, bucketClassName: "gold", bucketAccessClassName: "keys" };
+    await declare(() => {
+      const options = { ignoreChanges: ["bucketClassName", "storageClassName"], transformations: [record] };
+      new cosi.AppBucket("direct", { namespace, driver: newDriver() }, options);
+      new cosi.AppBucket("claimed", classes, options);
+      new cosi.AppBucket("rook", { namespace, storageClassName: "gold" }, options);
+    });
+    assert.deepEqual(ignored, [
+      "BucketClaim spec.bucketClassName",
+      "ObjectBucketClaim spec.storageClassName",
+    ]);
+    await assert.rejects(
+      declare(() => new cosi.AppBucket("photos", classes, { ignoreChanges: ["bucketAccessClassName"] })),
+      /ignoreChanges has "bucketAccessClassName"/,
+    );
+  });
+
   const rights = {
     accessMode: "ro",
     prefix: "a/",

@@ -293,6 +293,13 @@ describe("the plugin's components", () => {
     assert.deepEqual(takeWarnings(), []);
   });
 
+  it("passes ignoreChanges for an AppBucket's class to its claim", async () => {
+    const request = new ConstructRequest().setIgnorechangesList(["storageClassName"]);
+    await construct("index:AppBucket", "pinned", { namespace: "shop", storageClassName: "gold" }, request);
+    const { ignorechangesList } = monitor.of("ObjectBucketClaim", "pinned").request.toObject();
+    assert.deepEqual(ignorechangesList, ["spec.storageClassName"]);
+  });
+
   /** The error that the provider of a component's bucket will raise. */
   function stopOf(name: string): string {
     const { code, text } = readRecord(monitor.of("Bucket", name).inputs["__stop"]);

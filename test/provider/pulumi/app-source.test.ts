@@ -39,4 +39,16 @@ describe("the source of an AppBucket", () => {
       }
     });
   }
+
+  it("cannot change if ignoreChanges has removed the new class", async () => {
+    const [ofCosi, ofRook] = [{ protocols: ["S3"] }, { generateBucketName: "photos" }];
+    for (const [provider, before, after] of [
+      [bucketClaim, { ...ofRook, storageClassName: "gold" }, ofCosi],
+      [objectBucketClaim, { ...ofCosi, bucketClassName: "gold" }, ofRook],
+    ] as const) {
+      const lifecycle = new Lifecycle(provider(new RunContext()));
+      const checked = lifecycle.check({ ...claim, spec: before }, { ...claim, spec: after });
+      await assert.rejects(checked, errorWith("SourceChanged", "photos was created with"));
+    }
+  });
 });
