@@ -19,7 +19,7 @@ interface InputCodes {
   DuplicateName: never;
   /** The resource does not support `import`, `deletedWith` or lookup by id, or an option that would replace a component has no effect. Remove the option. Adopt buckets with `existingBucketId`, and replace keys with `rotation.trigger`. */
   UnsupportedOption: never;
-  /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). For a transformation, see [Labels and annotations](labels.md). */
+  /** A warning: a Pulumi option has no effect on this resource. Remove it, or use the alternative in [Resource options](resource-options.md). For a transformation, see [Labels and annotations](resource-options.md#labels-and-annotations). */
   OptionIgnored: never;
   /** A warning: Pulumi runs a component's `beforeDelete` hook after it has deleted the component's keys, objects and data. [Move the hook](resource-options.md#run-a-hook-before-a-deletion). */
   HookTooLate: never;

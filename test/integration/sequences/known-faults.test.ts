@@ -7,10 +7,11 @@ import { knownFaults } from "../../support/sequences/model/known-faults";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 
-/** The first sentence of each entry in the page's lists. An entry without a bold one is kept whole. */
+/** The first sentence of each of the product's own faults. An entry without a bold one is kept whole. */
 function documentedFaults(): string[] {
   const { text } = new Page("docs/known-faults.md");
-  return (text.match(/^- .*/gm) ?? []).map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
+  const [own = ""] = text.split("## Limits of Pulumi");
+  return (own.match(/^- .*/gm) ?? []).map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
 }
 
 describe("the known faults that the sequences accept", function () {

@@ -13,7 +13,7 @@ describe("logins behind PgBouncer in transaction mode, without a superuser", fun
   const poolSize = 3;
   const cleanups: (() => unknown)[] = [];
   const lookup =
-    new Page("docs/app-database.md").blocks("sql").find((block) => block.includes("user_lookup")) ?? "";
+    new Page("docs/database-reference.md").blocks("sql").find((block) => block.includes("user_lookup")) ?? "";
   let server: LocalPostgres, admin: PostgresAdmin, driver: Driver;
 
   before(async function () {

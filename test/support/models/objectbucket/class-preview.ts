@@ -3,7 +3,7 @@ import { isOlder } from "../../../../tools/toolchain/user-source";
 
 /**
  * Environment for a preview that replaces a StorageClass. The Kubernetes plugin does not recognize how API server 1.34
- * reports its immutable fields, so servers older than the pinned release get the workaround in docs/compatibility.md.
+ * reports its immutable fields, so servers older than the pinned release get the workaround in docs/troubleshooting.md.
  */
 export async function classPreviewEnvironment(): Promise<Record<string, string>> {
   const { version } = await provideTool("kube-apiserver");
