@@ -1,3 +1,5 @@
+import { reportText, type FailureReport } from "../../provider/contracts/failure-report";
+
 /**
  * Contract-independent error kinds, named after the gRPC codes. `permission-denied` and `unauthenticated` refer to the
  * driver's own backend credentials. `out-of-range` is a valid value that the backend does not support.
@@ -15,17 +17,24 @@ export type ErrorKind =
   | "unavailable"
   | "internal";
 
-/**
- * An expected failure. The message gives the reason without secrets. The handler adds the operation and the object.
- */
+export interface DriverErrorOptions extends ErrorOptions, Omit<FailureReport, "cause"> {
+  /** The operation and its object, such as `create bucket "photos"`. */
+  readonly attempt?: string;
+}
+
+/** An expected failure. Its texts contain no secrets. The handler adds the operation and the object. */
 export class DriverError extends Error {
   override readonly name = "DriverError";
+  readonly report: FailureReport;
 
+  /** @param problem - what is wrong, without advice. It may start with "it" or "its" for the object of the call. */
   constructor(
     readonly kind: ErrorKind,
-    message: string,
-    options?: ErrorOptions,
+    problem: string,
+    { reason, advice, attempt, ...options }: DriverErrorOptions = {},
   ) {
-    super(message, options);
+    const report = { reason, cause: problem, advice };
+    super(attempt === undefined ? reportText(report) : `cannot ${attempt}: ${reportText(report)}`, options);
+    this.report = report;
   }
 }

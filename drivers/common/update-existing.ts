@@ -19,10 +19,12 @@ export async function updateExisting<T>(
   try {
     return await work();
   } catch (error) {
-    const { kind, message } = explain(error, attempt);
+    const { kind, report } = explain(error, attempt);
     if (!NOT_CREATED.includes(kind)) throw error;
-    throw new DriverError("failed-precondition", `${object} exists, but the driver ${message}`, {
-      cause: error,
-    });
+    throw new DriverError(
+      "failed-precondition",
+      `${object} exists, but the driver cannot ${attempt}: ${report.cause}`,
+      { ...report, cause: error },
+    );
   }
 }

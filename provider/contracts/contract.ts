@@ -1,3 +1,5 @@
+import type { Message } from "../util/errors";
+
 /** The supported contracts. Each has one adapter in this folder. */
 export const contractNames = [
   "cosi.v1alpha1",
@@ -24,7 +26,7 @@ export interface InterpretedError {
   /** The operation is in progress. It is polled for the target's `inProgressTimeoutSeconds` instead of the retry budget. */
   readonly inProgress?: boolean;
   /** Overrides the default advice for the code. */
-  readonly hint?: string;
+  readonly hint?: Message;
 }
 
 /** One RPC of a contract. */

@@ -176,12 +176,12 @@ export class Connection implements Caller {
       verifyDriver(session, method, target, retries.outcomeUnknown, this.#contract);
     } catch (error) {
       if (last === undefined || !(error instanceof DriverCallError)) throw error;
-      const { errorCode, code, reason, hint } = error.details;
+      const { errorCode, code, reason, report, hint } = error.details;
       // GRPC-078: a driver that was reachable may return within the retry budget.
       const isRetryable = recoveryOf(code) === "retry" && commandOf(this.#settings) === undefined;
       if (isRetryable) {
         return {
-          failure: { errorCode, code, reason, hint, undecodable: false },
+          failure: { errorCode, code, reason, report, hint, undecodable: false },
           driver: last.driver,
           sent: false,
         };
@@ -249,6 +249,7 @@ export class Connection implements Caller {
         code: error.code,
         errorCode: error.errorCode,
         reason: this.pool.log.secrets.apply(error.detail),
+        report: error.report,
         hint: error.hint,
         subject,
         terms: this.#contract.terms,
@@ -283,7 +284,13 @@ export class Connection implements Caller {
 function withRouteFailure(failure: Failure, { route }: Session): Failure {
   const cause = route?.failure;
   if (cause === undefined || failure.code !== status.UNAVAILABLE || failure.final === true) return failure;
-  return { ...failure, errorCode: cause.errorCode, reason: cause.detail, hint: cause.hint };
+  return {
+    ...failure,
+    errorCode: cause.errorCode,
+    reason: cause.detail,
+    report: undefined,
+    hint: cause.hint,
+  };
 }
 
 /** Warns and returns an empty response for an error that counts as success. */

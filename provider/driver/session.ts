@@ -1,10 +1,9 @@
 import { status, type Metadata } from "@grpc/grpc-js";
 import type { DriverIdentity } from "../contracts/contract";
 import { attemptCall } from "./call/attempt";
+import { causeOf } from "./call/cause";
 import { Channel } from "./connect/channel";
 import { codeName, rpcName } from "./call/codes";
-import { causeIn } from "./call/cause";
-import { causeOf } from "./call/hints";
 import { ConnectFailure } from "./connect/connect-failure";
 import { ConnectWait } from "./connect/connect-wait";
 import type { Endpoint } from "./connect/endpoint";
@@ -151,7 +150,7 @@ async function identityOf(
       body,
     );
     if ("reply" in result) return { ...result.reply, ...extension };
-    const { code, reason, hint } = result;
+    const { code, reason, report, hint } = result;
     if (code === status.UNIMPLEMENTED && settings.identityMethod !== undefined) {
       throw new ConnectFailure(
         "WrongDriver",
@@ -176,18 +175,13 @@ async function identityOf(
     if (!isAllowed || pause > wait.left) {
       // A bundled driver's message is complete, and ends with its advice.
       const text =
-        causeIn(reason) === reason
-          ? reason.replace(/\.?$/m, " (the driver did not report its name)")
-          : reason;
+        report === undefined ? reason.replace(/\.?$/m, " (the driver did not report its name)") : reason;
       throw new ConnectFailure("DriverCallFailed", text, {
         code,
-        ...(hint === undefined ? {} : { hint }),
+        hint,
+        report,
       });
     }
-    await wait.pause(
-      causeOf(reason.replace(/\n.*/s, ""), code),
-      pause,
-      `${endpoint.address} (${rpc}: ${codeName(code)})`,
-    );
+    await wait.pause(causeOf(result), pause, `${endpoint.address} (${rpc}: ${codeName(code)})`);
   }
 }

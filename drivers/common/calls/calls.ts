@@ -1,4 +1,5 @@
 import { type handleUnaryCall, Metadata, type sendUnaryData, status } from "@grpc/grpc-js";
+import { failureMetadata } from "../../../provider/contracts/failure-report";
 import {
   formerStoreMetadata,
   misconfiguredMetadata,
@@ -22,6 +23,7 @@ import type { Log, LogFields } from "../log";
 import { withCallId } from "./call-id";
 import { collectWarnings } from "./call-warnings";
 import { readCaller } from "./caller";
+import { encodeReport } from "./failure-trailer";
 import { withIssuedKey } from "./issued-key";
 import { isMisconfiguration, StoreWrites } from "./misconfiguration";
 import {
@@ -54,7 +56,7 @@ export interface UnaryCall<Request, Response> {
   readonly rpc: string;
   /** Describes the call in error messages, such as `create bucket "photos"`. */
   readonly attempt: (request: Request) => string;
-  /** Fields of the log line. Must not contain secrets. */
+  /** Fields of the log line, which also name the object in the report of a failure. Must not contain secrets. */
   readonly subject: (request: Request) => LogFields;
   /**
    * @param owner The caller's owner metadata, if any.
@@ -126,12 +128,13 @@ export class Calls {
             callback(null, response, trailers);
           },
           (error: unknown) => {
-            const { kind, message } = this.explain(error, call.attempt(request));
+            const { kind, message, report } = this.explain(error, call.attempt(request));
             const code = STATUS_CODE[kind];
             if (isMisconfiguration(error))
               trailers.set(misconfiguredMetadata, writes.isPossible ? "unknown" : nothingChanged);
             if (error instanceof UnrecordedAccountError) trailers.set(unrecordedMetadata, "true");
             const isGuarded = markRejection(trailers, error);
+            if (!isGuarded) trailers.set(failureMetadata, encodeReport(report, kind, call.subject(request)));
             const name = isGuarded ? undefined : call.errorName?.(error, kind);
             this.log.error("call failed", line(code, { error: name, reason: message }));
             const details = isGuarded ? error.message : name === undefined ? message : `${name}: ${message}`;

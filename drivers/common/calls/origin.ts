@@ -1,6 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import type { Metadata } from "@grpc/grpc-js";
-import { adviceSeparator, ownerStackPrefix } from "../../../provider/contracts/driver-texts";
 import { formatOrigin, isSameStack, originMetadata, parseOrigin } from "../../../provider/contracts/origin";
 import { quote } from "../text";
 
@@ -40,5 +39,5 @@ export function originClause(origin = "", policy?: string): string {
   const { project, stack } = parseOrigin(origin);
   if (project === undefined || stack === undefined) return "";
   const verb = policy === "Released" ? "released it and retained its data" : "declared it";
-  return `${adviceSeparator}${ownerStackPrefix}${quote(`${project}/${stack}`)} ${verb}`;
+  return `; stack ${quote(`${project}/${stack}`)} ${verb}`;
 }

@@ -1,7 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { unrecordedBucketCause } from "../../../provider/contracts/driver-texts";
 import { type ExpectedOwners, type OwnedKind, inheritedPolicy } from "../../../provider/contracts/metadata";
-import { DriverError } from "../driver-error";
+import { DriverError, type DriverErrorOptions } from "../driver-error";
 import { quote } from "../text";
 
 /** The name is taken by another owner, so the caller's bucket or account of that name no longer exists. */
@@ -18,8 +18,8 @@ export class OtherOwnerError extends DriverError {
 
 /** The driver did not create the account, or created it for another bucket. */
 export class ForeignAccountError extends DriverError {
-  constructor(message: string) {
-    super("failed-precondition", message);
+  constructor(problem: string, options?: DriverErrorOptions) {
+    super("failed-precondition", problem, options);
   }
 }
 

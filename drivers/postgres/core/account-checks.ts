@@ -163,7 +163,8 @@ export class LoginChecks implements AccountChecks {
       if (left === undefined) return;
       throw new DriverError(
         "failed-precondition",
-        `the administrator may not revoke what another role has granted; have a superuser run \`${left.statement}\``,
+        "the administrator may not revoke what another role has granted",
+        { advice: `have a superuser run \`${left.statement}\`` },
       );
     });
   }
@@ -210,7 +211,9 @@ export class LoginChecks implements AccountChecks {
         "the role was not created by this driver for this database",
       );
     if (name !== accountId)
-      throw new DriverError("failed-precondition", `the role was renamed to ${quote(name)}; rename it back`);
+      throw new DriverError("failed-precondition", `the role was renamed to ${quote(name)}`, {
+        advice: "rename it back",
+      });
     await OwnerGuard.current().require("account", accountId, () => Promise.resolve(record.owner));
     return { name, record };
   }

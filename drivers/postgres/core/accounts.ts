@@ -1,4 +1,3 @@
-import { anotherName } from "../../../provider/contracts/driver-texts";
 import type { Succession } from "../../../provider/contracts/metadata";
 import { warnCaller } from "../../common/calls/call-warnings";
 import { UnrecordedAccountError } from "../../common/calls/owner-guard";
@@ -222,21 +221,22 @@ export class Accounts {
     if (record?.driver !== this.driver || record.account !== requested.account) {
       throw new DriverError(
         "already-exists",
-        `a role with this name exists and was not created by this driver; use ${anotherName}`,
+        "a role with this name exists and was not created by this driver",
+        { reason: "NameTaken", advice: "use another name" },
       );
     }
     if (record.deployment !== requested.deployment) {
       throw new DriverError(
         "already-exists",
-        `the account has access to database ${quote(record.deployment)}; revoke that first, or use ${anotherName}`,
+        `the account has access to database ${quote(record.deployment)}`,
+        { reason: "NameTaken", advice: "revoke that first, or use another name" },
       );
     }
     requireSame(record, requested);
     if (name !== requested.account) {
-      throw new DriverError(
-        "already-exists",
-        `the account's role was renamed to ${quote(name)}; rename it back or revoke the access`,
-      );
+      throw new DriverError("already-exists", `the account's role was renamed to ${quote(name)}`, {
+        advice: "rename it back or revoke the access",
+      });
     }
     return true;
   }
@@ -326,10 +326,9 @@ async function requireOwnsNothing(session: Session, role: FoundRole): Promise<vo
     first.database === undefined
       ? `${first.owned} databases or tablespaces`
       : `${first.owned} objects in database ${quote(first.database)}`;
-  throw new OwnsObjectsError(
-    "failed-precondition",
-    `it owns ${what}; drop or reassign them first, or grant the access with the parameter onRevoke "reassign"`,
-  );
+  throw new OwnsObjectsError("failed-precondition", `it owns ${what}`, {
+    advice: `drop or reassign them first, or grant the access with the parameter onRevoke "reassign"`,
+  });
 }
 
 /** Restores the login if a revoke disabled it and then failed because the role owns objects. */

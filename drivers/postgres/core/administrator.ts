@@ -29,10 +29,9 @@ export async function administratorOf(session: Session): Promise<Administrator> 
 /** A Secret has the same variables as the driver. A driver that inherits them would terminate its own sessions. */
 export async function requireOtherRole(session: Session, role: string): Promise<void> {
   if ((await session.query("SELECT 1 WHERE session_user = $1", [role])).length === 0) return;
-  throw new DriverError(
-    "failed-precondition",
-    "the driver is logged in as this account; set PGUSER, PGPASSWORD and PGDATABASE to those of the administrator",
-  );
+  throw new DriverError("failed-precondition", "the driver is logged in as this account", {
+    advice: "set PGUSER, PGPASSWORD and PGDATABASE to those of the administrator",
+  });
 }
 
 /** An administrator that is not a superuser must be a member of a role to create or reassign objects for it. */

@@ -50,7 +50,8 @@ async function disable(server: Server, session: Session, role: FoundRole): Promi
     // The import that dropped the comments may also have dropped the administrator's memberships.
     if (kindOf(error) !== "permission-denied") throw error;
     const problem = `the administrator may not disable the login (${reasonOf(error)})`;
-    throw new DriverError("failed-precondition", `${problem}; ${stepsFor(role)}. Then repeat the command`, {
+    throw new DriverError("failed-precondition", problem, {
+      advice: `${stepsFor(role)}. Then repeat the command`,
       cause: error,
     });
   }

@@ -14,8 +14,12 @@ export class CrashGuard {
     if (since !== undefined && (await recoveredWithin(session, performance.now() - since))) {
       throw new DriverError(
         "failed-precondition",
-        "the server crashed during the previous attempt, which is therefore not repeated; look for the failed " +
-          "statement in the server's log, and update the server or the extension that crashed before you retry",
+        "the server crashed during the previous attempt, which is therefore not repeated",
+        {
+          advice:
+            "look for the failed " +
+            "statement in the server's log, and update the server or the extension that crashed before you retry",
+        },
       );
     }
     const start = performance.now();

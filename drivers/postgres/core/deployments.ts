@@ -1,11 +1,5 @@
 import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
-  anotherName,
-  notCreatedByDriver,
-  ifRenamedAdvice,
-  toDeleteDataAdvice,
-} from "../../../provider/contracts/driver-texts";
-import {
   copyDatabaseAdvice,
   mutableParameters,
 } from "../../../provider/contracts/extension/database-settings";
@@ -112,7 +106,7 @@ export class Deployments {
       const { role, database } = await this.find(session, id);
       if (database !== undefined && !(database.ours && this.#isManaged(id, role))) {
         await rejectMissingRecords(session, this.driver, id);
-        throw new DriverError("failed-precondition", `the database was ${notCreatedByDriver}`);
+        throw new DriverError("failed-precondition", "the database was not created by this driver");
       }
       if (!this.#isManaged(id, role)) return;
       this.#requireOwnOwner(id, database);
@@ -196,16 +190,15 @@ export class Deployments {
     if (database === undefined) throw notFound();
     if (!database.ours || !this.#isManaged(id, role)) {
       await rejectMissingRecords(session, this.driver, id);
-      throw new DriverError(
-        "failed-precondition",
-        `the database was ${notCreatedByDriver}; ${copyDatabaseAdvice}`,
-      );
+      throw new DriverError("failed-precondition", "the database was not created by this driver", {
+        reason: "Foreign",
+        advice: copyDatabaseAdvice,
+      });
     }
     if (role?.record?.complete !== true || database.broken) {
-      throw new DriverError(
-        "failed-precondition",
-        "a create or delete of the database was interrupted; repeat that first",
-      );
+      throw new DriverError("failed-precondition", "a create or delete of the database was interrupted", {
+        advice: "repeat that first",
+      });
     }
     return role.record;
   }
@@ -247,7 +240,7 @@ export class Deployments {
       await rejectMissingRecords(session, this.driver, name);
       throw new DriverError(
         "already-exists",
-        `the required role ${quote(this.rolesOf(name).owner)} exists and was ${notCreatedByDriver}`,
+        `the required role ${quote(this.rolesOf(name).owner)} exists and was not created by this driver`,
       );
     }
     // A stack that returns to its own database may have changed the settings since.
@@ -272,7 +265,8 @@ export class Deployments {
       if (role?.record?.complete === false) await this.#dropRoles(session, name);
       throw new DriverError(
         "already-exists",
-        `a database with this name exists and was ${notCreatedByDriver}; use ${anotherName}`,
+        "a database with this name exists and was not created by this driver",
+        { reason: "NameTaken", advice: "use another name" },
       );
     }
     if (database !== undefined && role?.record?.complete === true) {
@@ -388,7 +382,8 @@ export class Deployments {
     const some = accounts.slice(0, 3).map(quote).join(", ");
     throw new DriverError(
       "failed-precondition",
-      `${accounts.length} accounts have access to it, such as ${some}; revoke them first`,
+      `${accounts.length} accounts have access to it, such as ${some}`,
+      { advice: "revoke them first" },
     );
   }
 
@@ -402,9 +397,13 @@ export class Deployments {
     if (contents.length === 0) return;
     throw new DriverError(
       "failed-precondition",
-      `it holds tables, views, sequences or large objects, such as ${contents.join(", ")}; ` +
-        `${ifRenamedAdvice}revert the rename, run pulumi up, and then rename it with an alias; ` +
-        `${toDeleteDataAdvice}first apply dropOnDelete, or drop them as the administrator`,
+      `it holds tables, views, sequences or large objects, such as ${contents.join(", ")}`,
+      {
+        reason: "NotEmpty",
+        advice:
+          "if its resource was renamed, revert the rename, run pulumi up, and then rename it with an alias; " +
+          "to delete the data, first apply dropOnDelete, or drop them as the administrator",
+      },
     );
   }
 
@@ -414,8 +413,8 @@ export class Deployments {
     if (prepared.length === 0) return;
     throw new DriverError(
       "failed-precondition",
-      `it holds ${describePrepared(prepared)}, which may contain data; ` +
-        "COMMIT PREPARED or ROLLBACK PREPARED them first, or apply dropOnDelete",
+      `it holds ${describePrepared(prepared)}, which may contain data`,
+      { advice: "COMMIT PREPARED or ROLLBACK PREPARED them first, or apply dropOnDelete" },
     );
   }
 
@@ -440,10 +439,9 @@ export class Deployments {
     for (const { oid } of await rolesNamed(session, [this.rolesOf(id).owner])) {
       const other = (await databasesOf(session, oid)).find((name) => name !== id);
       if (other === undefined) continue;
-      throw new DriverError(
-        "failed-precondition",
-        `its owner role also owns database ${quote(other)}; if that was renamed, rename it back, otherwise drop or reassign it`,
-      );
+      throw new DriverError("failed-precondition", `its owner role also owns database ${quote(other)}`, {
+        advice: "if that was renamed, rename it back, otherwise drop or reassign it",
+      });
     }
   }
 

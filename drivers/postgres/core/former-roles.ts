@@ -50,8 +50,12 @@ async function requireNoRestriction(inside: Session, abandoned: readonly AccessR
     throw new DriverError(
       "failed-precondition",
       `it would get a new role, but policy ${textIn(row, "policy")} restricts the role ${quote(name)} of a removed ` +
-        `access, whose first login was ${quote(record.of)}; if this is that access, add its first name to the ` +
-        "component's aliases. If it is another one, take that role out of the policy, or drop the policy",
+        `access, whose first login was ${quote(record.of)}`,
+      {
+        advice:
+          "if this is that access, add its first name to the " +
+          "component's aliases. If it is another one, take that role out of the policy, or drop the policy",
+      },
     );
   }
 }

@@ -1,4 +1,3 @@
-import { notCreatedByDriver } from "../../../provider/contracts/driver-texts";
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
 import { joinRoles } from "./administrator";
@@ -52,7 +51,7 @@ export async function ensureRole(session: Session, name: string, record: HeirRec
     if (found?.driver === record.driver && found.deployment === record.deployment) return name;
     throw new DriverError(
       "failed-precondition",
-      `the required role ${quote(name)} exists and was ${notCreatedByDriver}`,
+      `the required role ${quote(name)} exists and was not created by this driver`,
     );
   }
   await session.query(sql`CREATE ROLE ${identifier(name)} NOLOGIN`);

@@ -93,9 +93,8 @@ export async function terminateSessionsIn(session: Session, database: string): P
       : ", or grant pg_signal_backend to the administrator";
     throw new DriverError(
       "failed-precondition",
-      `the administrator may not terminate the sessions of ${roles} in it; close them${right}. ` +
-        "If they are PgBouncer's, set its auth_dbname",
-      { cause: error },
+      `the administrator may not terminate the sessions of ${roles} in it`,
+      { advice: `close them${right}. ` + "If they are PgBouncer's, set its auth_dbname", cause: error },
     );
   }
 }

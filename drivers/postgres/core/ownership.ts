@@ -38,7 +38,8 @@ export async function revokeOwnership(session: Session, database: Database): Pro
   if (left.length === 0) return;
   throw new DriverError(
     "failed-precondition",
-    `its admin logins also have the owner's rights from another role's grant; have a superuser run \`${left.join("; ")}\``,
+    "its admin logins also have the owner's rights from another role's grant",
+    { advice: `have a superuser run \`${left.join("; ")}\`` },
   );
 }
 

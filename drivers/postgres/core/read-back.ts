@@ -13,7 +13,7 @@ export async function requireDropped(session: Session, driver: string, account: 
   if (role?.canLogin !== true) return;
   throw new DriverError(
     "failed-precondition",
-    `the role was dropped, but ${quote(role.name)} can still log in; stop the tool that creates it again, drop it, ` +
-      "and run the command again",
+    `the role was dropped, but ${quote(role.name)} can still log in`,
+    { advice: "stop the tool that creates it again, drop it, " + "and run the command again" },
   );
 }

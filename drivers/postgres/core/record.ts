@@ -1,4 +1,3 @@
-import { anotherName } from "../../../provider/contracts/driver-texts";
 import { tryParseRecord } from "../../../provider/util/values";
 import { originClause, otherOwnerCause } from "../../common/calls/origin";
 import { DriverError } from "../../common/driver-error";
@@ -162,10 +161,10 @@ export function requireSameOwner(
   requested: Pick<DeploymentRecord, "owner">,
 ): void {
   if (existing.owner !== undefined && requested.owner !== undefined && existing.owner !== requested.owner) {
-    throw new DriverError(
-      "already-exists",
-      `${otherOwnerCause(existing.origin, existing.policy)}; use ${anotherName}, or adopt it by its ID`,
-    );
+    throw new DriverError("already-exists", otherOwnerCause(existing.origin, existing.policy), {
+      reason: "NameTaken",
+      advice: "use another name, or adopt it by its ID",
+    });
   }
 }
 

@@ -1,5 +1,4 @@
 import { DatabaseError } from "pg";
-import { attemptPrefix } from "../../../provider/contracts/driver-texts";
 import { errorText } from "../../../provider/util/error-text";
 import { describeConnectionError } from "../../common/connection-error";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
@@ -52,15 +51,15 @@ export function sqlStateOf(error: unknown): string | undefined {
 
 /** @param attempt - for example `create deployment "orders"`. */
 export function toDriverError(error: unknown, attempt: string): DriverError {
-  return new DriverError(kindOf(error), `${attemptPrefix}${attempt}: ${reasonOf(error)}${adviceFor(error)}`, {
-    cause: error,
-  });
+  const report =
+    error instanceof DriverError ? error.report : { cause: reasonOf(error), advice: adviceFor(error) };
+  return new DriverError(kindOf(error), report.cause, { ...report, attempt, cause: error });
 }
 
-function adviceFor(error: unknown): string {
+function adviceFor(error: unknown): string | undefined {
   if (wantsPlainPassword(error))
-    return "; to send new passwords over TLS instead of their hashes, set POSTGRES_DRIVER_SEND_PLAIN_PASSWORDS=true";
-  return sqlStateOf(error) === "42501" ? "; the driver's role lacks administrator rights for this" : "";
+    return "to send new passwords over TLS instead of their hashes, set POSTGRES_DRIVER_SEND_PLAIN_PASSWORDS=true";
+  return sqlStateOf(error) === "42501" ? "the driver's role lacks administrator rights for this" : undefined;
 }
 
 /** Neon reports this as an internal error: "Neon only supports being given plaintext passwords". */

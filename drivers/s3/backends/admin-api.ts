@@ -71,7 +71,8 @@ export class AdminApi {
       // The parser's message would quote the body, which may contain a secret.
       throw new DriverError(
         "failed-precondition",
-        `${this.endpoint} did not return JSON for ${request.path}; check that it is the store's admin endpoint`,
+        `${this.endpoint} did not return JSON for ${request.path}`,
+        { advice: "check that it is the store's admin endpoint" },
       );
     }
   }
@@ -190,8 +191,7 @@ export function members(response: unknown): [string, unknown][] {
 }
 
 function unexpectedResponse(missing: string): DriverError {
-  return new DriverError(
-    "internal",
-    `the admin API's response lacks ${missing}; check that the store's version is supported`,
-  );
+  return new DriverError("internal", `the admin API's response lacks ${missing}`, {
+    advice: "check that the store's version is supported",
+  });
 }

@@ -25,8 +25,12 @@ export async function detect(context: BackendContext, api: AdminApi): Promise<De
   if (await hasIamApi(context)) return (await probeAdminApis(context, api)) ?? "iam";
   throw new DriverError(
     "unavailable",
-    `the response of ${api.endpoint} to the detection requests is not from a store; check that the store is ` +
-      "running and routed there; if a proxy hides its admin API, set S3_DRIVER_BACKEND to iam or s3",
+    `the response of ${api.endpoint} to the detection requests is not from a store`,
+    {
+      advice:
+        "check that the store is " +
+        "running and routed there; if a proxy hides its admin API, set S3_DRIVER_BACKEND to iam or s3",
+    },
   );
 }
 
@@ -96,6 +100,7 @@ function requireMinioRegion(endpoint: string, actual: unknown, region: string): 
   if (typeof actual !== "string" || actual === "" || canonical(actual) === canonical(region)) return;
   throw new DriverError(
     "failed-precondition",
-    `MinIO at ${endpoint} has region ${quote(actual)}, not "${region}"; set AWS_REGION=${shorten(actual, 64)}`,
+    `MinIO at ${endpoint} has region ${quote(actual)}, not "${region}"`,
+    { advice: `set AWS_REGION=${shorten(actual, 64)}` },
   );
 }

@@ -35,18 +35,17 @@ export async function selectBackend(context: BackendContext): Promise<Backend> {
 
   const detected = await detect(context, anonymous(endpoint));
   if (detected === "garage") {
-    throw new DriverError(
-      "failed-precondition",
-      `the store at ${endpoint} is Garage; set S3_DRIVER_BACKEND=garage, S3_DRIVER_ADMIN_ENDPOINT and S3_DRIVER_ADMIN_TOKEN, ` +
+    throw new DriverError("failed-precondition", `the store at ${endpoint} is Garage`, {
+      advice:
+        "set S3_DRIVER_BACKEND=garage, S3_DRIVER_ADMIN_ENDPOINT and S3_DRIVER_ADMIN_TOKEN, " +
         "or, with only an S3 key, set S3_DRIVER_BACKEND=s3",
-    );
+    });
   }
   const matching = detected === "rustfs" || detected === "silo" ? "minio" : detected;
   if (backend !== undefined && backend !== matching) {
-    throw new DriverError(
-      "failed-precondition",
-      `the store at ${endpoint} has no ${backend} admin API; set S3_DRIVER_BACKEND=${matching} or correct the endpoint`,
-    );
+    throw new DriverError("failed-precondition", `the store at ${endpoint} has no ${backend} admin API`, {
+      advice: `set S3_DRIVER_BACKEND=${matching} or correct the endpoint`,
+    });
   }
   log.debug("store detected", { backend: detected });
   if (detected === "iam") return iamBackend(context);

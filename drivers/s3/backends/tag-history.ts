@@ -61,10 +61,9 @@ export class TagHistory {
             : [];
         state = await readUntil([...SECOND_OPINION_MS, ...pauses], request, isFresh);
         if (isPending && !isFresh(state))
-          throw new DriverError(
-            "unavailable",
-            "the store does not show the bucket's last change yet; try again",
-          );
+          throw new DriverError("unavailable", "the store does not show the bucket's last change yet", {
+            advice: "try again",
+          });
       }
       write.isSeen = true;
       if (!isFresh(state)) this.forget(bucket);

@@ -9,7 +9,6 @@ import {
   type S3Client,
   paginateListBuckets,
 } from "@aws-sdk/client-s3";
-import { anotherName } from "../../../provider/contracts/driver-texts";
 import { DriverError } from "../../common/driver-error";
 import type { BucketStore } from "../core/backend";
 import type { RecentWrites } from "../core/recent-writes";
@@ -46,10 +45,9 @@ export class TaggedBuckets implements BucketStore {
       () => false,
     );
     if (!exists) return undefined;
-    throw new DriverError(
-      "unavailable",
-      "the bucket exists, but the store does not return its tags yet; try again",
-    );
+    throw new DriverError("unavailable", "the bucket exists, but the store does not return its tags yet", {
+      advice: "try again",
+    });
   }
 
   /** @throws DriverError `already-exists` for a bucket in another region, whoever owns it. */
@@ -62,13 +60,11 @@ export class TaggedBuckets implements BucketStore {
       // The store also returns this error if the driver's region is wrong.
       const inAccount = await this.#isInAccount(name);
       if (elsewhere) {
-        throw new DriverError(
-          "already-exists",
-          `it already exists in another region; choose ${anotherName}`,
-          {
-            cause: error,
-          },
-        );
+        throw new DriverError("already-exists", "it already exists in another region", {
+          reason: "NameTaken",
+          advice: "choose another name",
+          cause: error,
+        });
       }
       if (!inAccount) return undefined;
       throw error;

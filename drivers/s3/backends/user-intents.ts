@@ -35,5 +35,5 @@ function recommendPlain(error: unknown): never {
   const kind = kindOf(error);
   if (isReadOnlyIam(error) || (kind !== "permission-denied" && kind !== "failed-precondition")) throw error;
   const advice = "to manage buckets with only an S3 key, set S3_DRIVER_BACKEND=s3";
-  throw new DriverError(kind, `${reasonOf(error)}; ${advice}`, { cause: error });
+  throw new DriverError(kind, reasonOf(error), { advice, cause: error });
 }

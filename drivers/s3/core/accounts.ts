@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AdditionalBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
-import { anotherName } from "../../../provider/contracts/driver-texts";
 import type { AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
 import { checkRequired } from "../../common/calls/fields";
@@ -207,7 +206,8 @@ export class Accounts {
     const { buckets } = this.backend;
     await this.lock.run(`user ${accountId}`, async () => {
       const record = await this.ownRecord(bucket, accountId);
-      if (record === undefined) throw new DriverError("not-found", "the store has no such account");
+      if (record === undefined)
+        throw new DriverError("not-found", "the store has no such account", { reason: "AccountMissing" });
       const permissions = permissionsOf(bucket, record, additional);
       for (const [index, other] of additional.entries()) {
         if (permissions.findIndex((known) => known.bucket === other.bucket) <= index) {
@@ -215,10 +215,10 @@ export class Accounts {
         }
         const found = canBeBucket(other.bucket) ? await buckets.recordOf(other.bucket) : undefined;
         if (found === undefined) {
-          throw new DriverError(
-            "not-found",
-            `the store has no bucket ${quote(other.bucket)}; restore it, or remove it from the access's additional buckets`,
-          );
+          throw new DriverError("not-found", `the store has no bucket ${quote(other.bucket)}`, {
+            reason: "AdditionalBucketMissing",
+            advice: "restore it, or remove it from the access's additional buckets",
+          });
         }
         await requireRecordForGrant(this.backend, other.bucket, found);
       }
@@ -305,10 +305,10 @@ export class Accounts {
   /** An account name stands for a user or a role, never both. */
   async #requireAbsent(accountId: string): Promise<void> {
     if ((await accountStore(this.backend, accountId).recordOf(accountId)) === undefined) return;
-    throw new DriverError(
-      "already-exists",
-      `the account has another authentication type; revoke that first, or use ${anotherName}`,
-    );
+    throw new DriverError("already-exists", "the account has another authentication type", {
+      reason: "NameTaken",
+      advice: "revoke that first, or use another name",
+    });
   }
 
   /** Creates the role unless it exists for this identity and trust. Returns the stored record. */
@@ -359,7 +359,8 @@ export class Accounts {
     if (tags[TAG.driver] === undefined) {
       throw new DriverError(
         "already-exists",
-        `${isRoleName(user) ? "role" : "user"} "${user}" exists and was not created by this driver; use ${anotherName}`,
+        `${isRoleName(user) ? "role" : "user"} "${user}" exists and was not created by this driver`,
+        { reason: "NameTaken", advice: "use another name" },
       );
     }
     if (!hasTags(tags, record)) {
@@ -367,7 +368,8 @@ export class Accounts {
       throw new DriverError(
         "already-exists",
         `the account has access to bucket "${tags[TAG.bucket] ?? "?"}"${subject} with parameters ` +
-          `"${tags[TAG.parameters] ?? "?"}"; revoke that first, or use ${anotherName}`,
+          `"${tags[TAG.parameters] ?? "?"}"`,
+        { reason: "NameTaken", advice: "revoke that first, or use another name" },
       );
     }
     requireOwner(tags, owner);
@@ -389,7 +391,8 @@ export class Accounts {
     }
     if (tags[TAG.driver] !== this.driver || tags[TAG.account] === undefined) {
       throw new ForeignAccountError(
-        `the account was not created by driver "${this.driver}" (tag ${TAG.driver}); manage it in the store`,
+        `the account was not created by driver "${this.driver}" (tag ${TAG.driver})`,
+        { advice: "manage it in the store" },
       );
     }
     if (tags[TAG.bucket] !== bucket) {

@@ -111,7 +111,8 @@ async function deleteObjects(s3: S3Client, bucket: string, all: ObjectIdentifier
     throw new DriverError(
       kindOfCode(Code) ?? "failed-precondition",
       `it cannot be emptied: the store did not delete object ${quote(Key)}${version}: ` +
-        `${shorten(`${Code}: ${Message}`, MAX_REASON)}${more}; remove the object or its protection, then delete again`,
+        `${shorten(`${Code}: ${Message}`, MAX_REASON)}${more}`,
+      { reason: "ObjectsRemain", advice: "remove the object or its protection, then delete again" },
     );
   }
 }

@@ -1,11 +1,10 @@
 import { isDeepStrictEqual } from "node:util";
 import { pLimit } from "../../../gen/libraries";
-import { anotherName, toDeleteDataAdvice } from "../../../provider/contracts/driver-texts";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
 import { originClause } from "../../common/calls/origin";
 import { OwnerGuard, UnrecordedBucketError } from "../../common/calls/owner-guard";
-import { DriverError, type ErrorKind } from "../../common/driver-error";
+import { DriverError, type ErrorKind, type DriverErrorOptions } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
 import { requireSameBucket, type Emptying, type Emptyings } from "./emptyings";
@@ -127,7 +126,9 @@ export class Buckets {
       const isForeign = record[TAG.owner] !== owner || TAG.policy in record;
       await backend.buckets.adopt(id, await this.#withCallersPolicy(id, transferred, isForeign));
       if ((await backend.buckets.recordOf(id))?.[TAG.owner] === owner) return;
-      throw new DriverError("unavailable", "the store does not return the new owner yet; try again");
+      throw new DriverError("unavailable", "the store does not return the new owner yet", {
+        advice: "try again",
+      });
     });
   }
 
@@ -139,7 +140,9 @@ export class Buckets {
       if (record[TAG.driver] !== this.driver) return;
       await backend.buckets.setRecord(id, withPolicy(record, policy));
       if ((await backend.buckets.recordOf(id))?.[TAG.policy] === policy) return;
-      throw new DriverError("unavailable", "the store does not return the new policy yet; try again");
+      throw new DriverError("unavailable", "the store does not return the new policy yet", {
+        advice: "try again",
+      });
     });
   }
 
@@ -179,7 +182,9 @@ export class Buckets {
       const record = canBeBucket(id) ? await this.backend.buckets.recordOf(id) : undefined;
       if (record !== undefined) return task(record);
       const explanation = await this.explainAbsence(id);
-      throw new DriverError("not-found", explanation ?? "the store has no such bucket");
+      throw explanation === undefined
+        ? new DriverError("not-found", "the store has no such bucket")
+        : new DriverError("not-found", explanation, { reason: "OtherName" });
     });
   }
 
@@ -370,14 +375,13 @@ export class Buckets {
   /** Rolls back a rejected create. If that fails, throws an error that the caller retries. */
   async #undo(name: string, user: string | undefined, rejection: unknown): Promise<void> {
     try {
-      await this.#deleteEmpty(name, user, "remove them");
+      await this.#deleteEmpty(name, user, { advice: "remove them" });
     } catch (error) {
       const { message } = toDriverError(rejection, `finish bucket ${quote(name)}`);
       const { message: reason } = toDriverError(error, "delete it");
-      throw new DriverError(
-        "unavailable",
-        `${message}; the bucket was created, and the driver ${reason}; try again`,
-      );
+      throw new DriverError("unavailable", `${message}; the bucket was created, and the driver ${reason}`, {
+        advice: "try again",
+      });
     }
   }
 
@@ -409,7 +413,7 @@ export class Buckets {
       const advice =
         `${records}, so the driver never deletes objects; remove them, unless they belong to another stack, which the ` +
         "driver cannot tell; to keep the bucket, remove the resource with pulumi state delete";
-      await this.#deleteEmpty(id, undefined, advice);
+      await this.#deleteEmpty(id, undefined, { reason: "UnprovenObjects", advice });
       return undefined;
     }
     if (
@@ -428,8 +432,13 @@ export class Buckets {
       }
       throw new DriverError(
         "failed-precondition",
-        `it was not created by driver "${this.driver}" (tag ${TAG.driver}); if nothing needs its data, delete it ` +
-          "in the store; to keep it, remove the resource with pulumi state delete",
+        `it was not created by driver "${this.driver}" (tag ${TAG.driver})`,
+        {
+          reason: "Foreign",
+          advice:
+            "if nothing needs its data, delete it " +
+            "in the store; to keep it, remove the resource with pulumi state delete",
+        },
       );
     }
     const guard = OwnerGuard.current();
@@ -437,11 +446,11 @@ export class Buckets {
     await guard.requireDeletable(id, tags[TAG.policy], () => this.#hasObjects(id));
     const user = userIn(tags);
     if (!empties) {
-      await this.#deleteEmpty(
-        id,
-        user,
-        `${toDeleteDataAdvice}apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again`,
-      );
+      await this.#deleteEmpty(id, user, {
+        reason: "NotEmpty",
+        advice:
+          "to delete the data, apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again",
+      });
       return undefined;
     }
     return this.emptyings.start(id, async (removed) => {
@@ -453,14 +462,14 @@ export class Buckets {
       );
       const advice =
         "stop the clients that write to it and delete again; some stores cannot list keys with control characters, so delete those by name";
-      await this.#deleteEmpty(id, user, advice);
+      await this.#deleteEmpty(id, user, { reason: "ObjectsRemain", advice });
     });
   }
 
-  async #deleteEmpty(id: string, user: string | undefined, advice: string): Promise<void> {
+  async #deleteEmpty(id: string, user: string | undefined, ifNotEmpty: DriverErrorOptions): Promise<void> {
     const contents = await unlessGone(this.#contentsOf(id));
     if (contents !== undefined) {
-      throw new DriverError("failed-precondition", `it is not empty: it holds ${contents}; ${advice}`);
+      throw new DriverError("failed-precondition", `it is not empty: it holds ${contents}`, ifNotEmpty);
     }
     // Revoke first, because the bucket holds the only record of this user.
     if (user !== undefined) await this.backend.owners?.revoke(user, id);
@@ -523,12 +532,12 @@ function withoutEmptying(tags: Tags): Tags {
 }
 
 function notShownYet(): DriverError {
-  return new DriverError("unavailable", "it was created but is not visible yet; try again");
+  return new DriverError("unavailable", "it was created but is not visible yet", { advice: "try again" });
 }
 
 function foreignBucket(): DriverError {
-  return new DriverError(
-    "already-exists",
-    `it already exists and was not created by this driver; choose ${anotherName}, or adopt it by its id`,
-  );
+  return new DriverError("already-exists", "it already exists and was not created by this driver", {
+    reason: "NameTaken",
+    advice: "choose another name, or adopt it by its id",
+  });
 }

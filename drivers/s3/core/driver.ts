@@ -179,10 +179,9 @@ export function createDriver(
 
   function withKeys(keys: StoreCredentials): Driver {
     if (config.adminToken !== undefined) {
-      throw new DriverError(
-        "unauthenticated",
-        "secrets: access keys cannot replace Garage's admin token; remove them",
-      );
+      throw new DriverError("unauthenticated", "secrets: access keys cannot replace Garage's admin token", {
+        advice: "remove them",
+      });
     }
     const id = JSON.stringify([keys.accessKeyId, keys.secretAccessKey, keys.sessionToken]);
     const driver = others.get(id) ?? driverWith(keys);

@@ -64,10 +64,9 @@ export class Emptyings {
     const removed = (count: number) => {
       total += count;
       if (this.#stopping) {
-        throw new DriverError(
-          "unavailable",
-          `the driver is being stopped; ${soFar()}; delete again to continue`,
-        );
+        throw new DriverError("unavailable", "the driver is being stopped", {
+          advice: `${soFar()}; delete again to continue`,
+        });
       }
     };
     const soFar = () => `${total} objects, versions and uploads removed so far`;

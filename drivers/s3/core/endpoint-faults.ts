@@ -14,10 +14,9 @@ export interface Endpoint {
 /** A page or a 404 from a proxy, which proves nothing about the store. */
 export class NotFromStoreError extends DriverError {
   constructor(endpoint: string, path: string) {
-    super(
-      "unavailable",
-      `the response of ${endpoint} to ${path} is not from a store; check that the store is running and routed there`,
-    );
+    super("unavailable", `the response of ${endpoint} to ${path} is not from a store`, {
+      advice: "check that the store is running and routed there",
+    });
   }
 }
 

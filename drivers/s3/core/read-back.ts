@@ -14,8 +14,11 @@ export class AccountKeptError extends DriverError {
   constructor(account: string) {
     super(
       "failed-precondition",
-      `the store confirmed the delete, but account ${quote(account)} can still log in; check that the store can ` +
-        "write to its disks and that its nodes are connected, then run the command again",
+      `the store confirmed the delete, but account ${quote(account)} can still log in`,
+      {
+        advice:
+          "check that the store can write to its disks and that its nodes are connected, then run the command again",
+      },
     );
   }
 }

@@ -14,8 +14,8 @@ export async function rollBack(rejection: unknown, user: string, removal: Promis
   } catch (error) {
     return new DriverError(
       isRejection(error) ? kindOf(rejection) : "unavailable",
-      `${reasonOf(rejection)}. The unused user "${user}" could not be deleted; delete it in the store`,
-      { cause: rejection },
+      `${reasonOf(rejection)}. The unused user "${user}" could not be deleted`,
+      { advice: "delete it in the store", cause: rejection },
     );
   }
 }

@@ -42,7 +42,9 @@ export async function requireSettled(
   if (isEventuallyConsistent !== true && !isSuspect) return;
   const differs = (other: Tags | undefined) => !isDeepStrictEqual(other, record);
   if (differs(await readUntil(SECOND_OPINION_MS, () => buckets.recordOf(name), differs)))
-    throw new DriverError("unavailable", "the store still returns different tags for the bucket; try again");
+    throw new DriverError("unavailable", "the store still returns different tags for the bucket", {
+      advice: "try again",
+    });
 }
 
 /** A map whose entries expire when the store can no longer be behind them. */

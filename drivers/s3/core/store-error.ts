@@ -1,4 +1,4 @@
-import { attemptPrefix, checkCredentialsAdvice } from "../../../provider/contracts/driver-texts";
+import { reportText, type FailureReport } from "../../../provider/contracts/failure-report";
 import { errorText } from "../../../provider/util/error-text";
 import { isTlsError } from "../../../provider/util/tls-trust";
 import { describeConnectionError } from "../../common/connection-error";
@@ -242,8 +242,8 @@ export function rejectionReason(error: unknown): string | undefined {
  * @param attempt - the operation, for example `create bucket "photos"`.
  */
 export function toDriverError(error: unknown, attempt: string): DriverError {
-  const kind = kindOf(error);
-  return new DriverError(kind, `${attemptPrefix}${attempt}: ${reasonOf(error)}`, { cause: error });
+  const report = reportOf(error);
+  return new DriverError(kindOf(error), report.cause, { ...report, attempt, cause: error });
 }
 
 /** True for system call and TLS errors, such as a reset connection or an untrusted certificate. */
@@ -252,30 +252,38 @@ function isConnectionFailure(error: unknown): boolean {
   return typeof code === "string" && (!code.startsWith("ERR_") || /^ERR_(TLS|SSL)_/.test(code));
 }
 
+export const credentialsRejected = {
+  reason: "CredentialsRejected",
+  advice: "check the driver's credentials",
+} as const;
+
 const ADVICE: Partial<Record<ErrorKind, string>> = {
-  unauthenticated: `; ${checkCredentialsAdvice}`,
-  "permission-denied": `; ${checkCredentialsAdvice}: they lack administrator rights, or a policy or lock forbids this request`,
-  "out-of-range": "; check the driver's region",
+  "permission-denied":
+    "check the driver's credentials: they lack administrator rights, or a policy or lock forbids this request",
+  "out-of-range": "check the driver's region",
 };
 
 /** Names the setting where a store's defaults cause the error. @param request - see {@link traced}. */
-function adviceFor(error: unknown, request: string): string {
+function adviceFor(error: unknown, request: string): string | undefined {
+  if (isTlsError(codeOf(error))) return "TLS failed: check the store's certificate and S3_DRIVER_CA_FILE";
   if (isClockSkew(error))
-    return "; correct the clock of the machine that runs the driver, or that of the store";
+    return "correct the clock of the machine that runs the driver, or that of the store";
   const kind = kindOf(error);
   if (kind === "permission-denied" && /^\w+ \/admin\/(user|bucket) /.test(request)) {
     return (
-      "; the driver's credentials lack administrator rights; give them to their Ceph user with " +
+      "the driver's credentials lack administrator rights; give them to their Ceph user with " +
       "`radosgw-admin caps add --uid <user> --caps 'users=*;buckets=*;user-policy=*'`"
     );
   }
-  // Without identities, SeaweedFS accepts every key for S3 and none for IAM.
-  const identities =
-    codeOf(error) === "InvalidClientTokenId" && !/ at (AWS$|\S+\.amazonaws\.)/.test(request)
-      ? "; if this is SeaweedFS without identities, give it an administrator with -config for `weed s3`, " +
+  return ADVICE[kind];
+}
+
+/** Without identities, SeaweedFS accepts every key for S3 and none for IAM. */
+function identitiesNote(error: unknown, request: string): string {
+  return codeOf(error) === "InvalidClientTokenId" && !/ at (AWS$|\S+\.amazonaws\.)/.test(request)
+    ? "; if this is SeaweedFS without identities, give it an administrator with -config for `weed s3`, " +
         "-s3.config for `weed server`, or s3.enableAuth in its Helm chart"
-      : "";
-  return identities + (ADVICE[kind] ?? "");
+    : "";
 }
 
 /** Logs a request's name, duration and outcome, never its content. Names the request on its error, for {@link reasonOf}. */
@@ -300,29 +308,38 @@ export async function traced<T>(
 
 /** One line with the store's response, the failed request and the fix, as far as they are known. */
 export function reasonOf(error: unknown): string {
-  if (error instanceof DriverError) return error.message;
+  return error instanceof DriverError ? error.message : reportText(reportOf(error));
+}
+
+/** The parts of {@link reasonOf}. */
+export function reportOf(error: unknown): FailureReport {
+  if (error instanceof DriverError) return error.report;
   const request = property(error, "storeRequest");
   const [, endpoint] = / at (http\S+)$/.exec(String(request)) ?? [];
   const unreachable = describeConnectionError(error, endpoint);
-  if (unreachable !== undefined) return unreachable;
+  if (unreachable !== undefined) return { cause: unreachable };
   if (isReadOnlyIam(error)) {
-    return (
-      `the IAM API of SeaweedFS at ${endpoint ?? "the endpoint"} is read-only, which is its default; restart it with ` +
-      "-iam.readOnly=false for `weed s3`, or -s3.iam.readOnly=false for `weed server`, `weed filer` and `weed mini`"
-    );
+    return {
+      cause: `the IAM API of SeaweedFS at ${endpoint ?? "the endpoint"} is read-only, which is its default`,
+      advice:
+        "restart it with -iam.readOnly=false for `weed s3`, or -s3.iam.readOnly=false for `weed server`, `weed filer` and `weed mini`",
+    };
   }
   const code = codeOf(error);
   const message = errorText(error).replace(/\s+/g, " ").trim();
   const summary = ["", code, "UnknownError"].includes(message) ? code : `${code}: ${message}`;
   const status = httpStatusOf(error);
   const answer = status === undefined ? summary : `the store returned ${status} ${summary}`;
-  const reason = isFromProxy(error)
-    ? `the endpoint returned a ${status} that is not from the store; check that the store is running and routed there`
-    : shorten(answer, MAX_REASON);
-  const advice = isTlsError(code)
-    ? "; TLS failed: check the store's certificate and S3_DRIVER_CA_FILE"
-    : adviceFor(error, String(request));
-  return typeof request === "string" ? `${reason} (${request})${advice}` : reason;
+  const where = typeof request === "string" ? ` (${request})` : "";
+  if (isFromProxy(error)) {
+    const cause = `the endpoint returned a ${status} that is not from the store`;
+    return { cause, advice: `check that the store is running and routed there${where}` };
+  }
+  const cause = shorten(answer, MAX_REASON) + where;
+  if (typeof request !== "string") return { cause };
+  const advice = adviceFor(error, request);
+  if (advice !== undefined || kindOf(error) !== "unauthenticated") return { cause, advice };
+  return { ...credentialsRejected, cause: cause + identitiesNote(error, request) };
 }
 
 function codeOf(error: unknown): string {

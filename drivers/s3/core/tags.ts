@@ -1,4 +1,3 @@
-import { anotherName } from "../../../provider/contracts/driver-texts";
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
 import { lineageIdFormat } from "../../../provider/contracts/metadata";
 import { currentOrigin, otherOwnerCause } from "../../common/calls/origin";
@@ -110,10 +109,10 @@ export function isOfOther(tags: Tags, owner: string | undefined): boolean {
  */
 export function requireOwner(tags: Tags, owner: string | undefined): void {
   if (!isOfOther(tags, owner)) return;
-  throw new DriverError(
-    "already-exists",
-    `${otherOwnerCause(tags[TAG.origin], tags[TAG.policy])}; use ${anotherName}, or adopt it by its id`,
-  );
+  throw new DriverError("already-exists", otherOwnerCause(tags[TAG.origin], tags[TAG.policy]), {
+    reason: "NameTaken",
+    advice: "use another name, or adopt it by its id",
+  });
 }
 
 /** Converts tags for an S3 or IAM request. */

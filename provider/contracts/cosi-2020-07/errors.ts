@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import { step } from "../../util/errors";
 import type { InterpretedError, Verb } from "../contract";
 
 export type NamedVerb = Exclude<Verb, "identify" | "status">;
@@ -52,7 +53,10 @@ const meanings: ReadonlyMap<string, Omit<InterpretedError, "code" | "name">> = n
   [
     "REVOKE_INVALID_PRINCIPAL",
     {
-      hint: "The access may still be valid. Check the store and the driver's log.",
+      hint: [
+        "The access may still be valid. Check the store.",
+        step("Check the driver's log.", { do: "readLog" }),
+      ],
     },
   ],
 ]);

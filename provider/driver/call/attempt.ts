@@ -1,5 +1,6 @@
 import { status, type Metadata } from "@grpc/grpc-js";
 import type { ContractName, UnaryMethod, Verb } from "../../contracts/contract";
+import { failureMetadata, parseFailureReport, type FailureReport } from "../../contracts/failure-report";
 import { contractTraits } from "../../contracts/traits";
 import { errorText } from "../../util/error-text";
 import { StatusError, type Channel } from "../connect/channel";
@@ -20,6 +21,7 @@ import {
   storeMetadata,
   successionMetadata,
 } from "../../contracts/metadata";
+import { mapTexts } from "./cause";
 import type { Failure } from "./driver-call-error";
 import { readTransportStatus } from "./transport-status";
 import { withOutput } from "./hints";
@@ -102,8 +104,11 @@ async function sendOnce<Request, Reply>(
       rejection ??
       interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Mask last, because masking could hide an error name.
-    const reason = withoutOwnSocket(failure.reason, endpoint);
-    failure = { ...failure, reason: output?.mask(reason) ?? reason };
+    const { report } = mapTexts({ reason: "", report: reportIn(error) }, (text) => log.secrets.apply(text));
+    failure = mapTexts<Failure>({ ...failure, report }, (given) => {
+      const text = withoutOwnSocket(given, endpoint);
+      return output?.mask(text) ?? text;
+    });
     return failure;
   } finally {
     traceCall(log, {
@@ -119,6 +124,12 @@ async function sendOnce<Request, Reply>(
       mask: output?.mask,
     });
   }
+}
+
+function reportIn(error: unknown): FailureReport | undefined {
+  return error instanceof StatusError
+    ? parseFailureReport(error.trailers?.get(failureMetadata)[0]?.toString())
+    : undefined;
 }
 
 function metadataOf({

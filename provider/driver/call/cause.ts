@@ -1,25 +1,28 @@
-import { attemptPrefix } from "../../contracts/driver-texts";
+import { reportText, type FailureReport } from "../../contracts/failure-report";
+import type { Failure } from "./driver-call-error";
 
-const object = `(?:bucket|database|account|user|driver|policy of) "[^"]*"`;
-
-/** The bundled drivers write `cannot <attempt>: <cause>`, after the error's name if the contract has one. */
-const preface = new RegExp(
-  `^(?:[A-Z_]+: )?${attemptPrefix}((?:[^":]|"[^"]*")*?${object}|determine the capabilities of the store|list the accounts): `,
-);
+type Explained = Pick<Failure, "reason" | "report">;
 
 /**
- * A driver's message without the attempt that a bundled driver puts before the cause. The last line of an error names
- * the call and the resource instead.
- *
- * @param isAboutBucket The cause concerns the bucket, even if the call is for an account.
+ * What the driver has said, without the attempt that a bundled driver puts before the cause. The last line of an error
+ * names the call and the resource instead.
  */
-export function causeIn(message: string, isAboutBucket = false): string {
-  const [start, attempt = ""] = preface.exec(message) ?? [];
-  if (start === undefined) return message;
-  const cause = message.slice(start.length);
-  const objects = attempt.match(new RegExp(object, "g")) ?? [];
-  const subject = objects.at(isAboutBucket ? -1 : 0)?.replace("policy of ", "");
-  if (subject === undefined) return cause;
-  if (cause.startsWith("it ")) return `${subject} ${cause.slice("it ".length)}`;
-  return cause.startsWith("its ") ? `${subject}: ${cause}` : cause;
+export function causeIn({ reason, report }: Explained): string {
+  return report === undefined ? reason : reportText(report);
+}
+
+/** The first line of {@link causeIn}, without a final period. */
+export function causeOf(failure: Explained): string {
+  const [line = ""] = causeIn(failure).trim().split("\n");
+  return line.trim().replace(/\.$/, "") || "the driver gave no reason";
+}
+
+/** Changes every text that the driver has sent, for example to mask it. */
+export function mapTexts<Of extends Explained>(failure: Of, change: (text: string) => string): Of {
+  const mapped = ({ reason, cause, advice }: FailureReport) => ({
+    reason,
+    cause: change(cause),
+    advice: advice && change(advice),
+  });
+  return { ...failure, reason: change(failure.reason), report: failure.report && mapped(failure.report) };
 }

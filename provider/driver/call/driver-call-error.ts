@@ -1,5 +1,6 @@
 import type { ContractTerms, InputAdvice, Verb, InterpretedError } from "../../contracts/contract";
-import { CosiError, type ErrorCode } from "../../util/errors";
+import type { FailureReport } from "../../contracts/failure-report";
+import { CosiError, type ErrorCode, render, type Message } from "../../util/errors";
 import { codeName, recoveryOf } from "./codes";
 import { bucketObjectHint, withAdvice } from "./hints";
 
@@ -19,11 +20,12 @@ export interface DriverCallErrorDetails {
   readonly advice?: InputAdvice | undefined;
   /** The driver's message, masked. */
   readonly reason: string;
+  readonly report?: FailureReport | undefined;
   /** The resource as messages name it. */
   readonly subject: string;
   readonly driver: string;
   /** Overrides the default advice for the code. */
-  readonly hint?: string | undefined;
+  readonly hint?: Message | undefined;
   /** See {@link Failure.unrecordedBucket}. */
   readonly unrecordedBucket?: string | undefined;
   /** See {@link Failure.storeOverride}. */
@@ -44,8 +46,8 @@ export class DriverCallError extends CosiError {
 
   constructor(readonly details: DriverCallErrorDetails) {
     const { rpc, verb, code, errorName, reason, subject, driver } = details;
-    const [first = "", ...rest] = reason.trim().split("\n");
-    const summary = withAdvice(first, details);
+    const [, ...rest] = reason.trim().split("\n");
+    const summary = render(withAdvice(details));
     const named = errorName === undefined || summary.includes(errorName) ? "" : ` (${errorName})`;
     const call = `${rpc}: ${codeName(code)}${named}${describeAttempts(details)} [${subject}, ${driver}]`;
     super(details.errorCode ?? "DriverCallFailed", `${summary}${bucketObjectHint(verb, reason)}`, {
@@ -70,6 +72,8 @@ export interface Failure {
   readonly code: number;
   /** Secrets masked. */
   readonly reason: string;
+  /** Only the bundled drivers send it. Secrets masked. */
+  readonly report?: FailureReport | undefined;
   /** The status was OK, but the response could not be decoded. */
   readonly undecodable: boolean;
   /** The deadline passed without a response. The connection may be dead. */
@@ -83,7 +87,7 @@ export interface Failure {
   /** The driver's guard rejected the call, so the code says nothing about the resource. */
   readonly unprocessed?: boolean;
   /** Overrides the default advice for the code. */
-  readonly hint?: string | undefined;
+  readonly hint?: Message | undefined;
   /** The driver rejected the call because this bucket has no ownership record. */
   readonly unrecordedBucket?: string;
   /** The driver has rejected the call as meant for another store, and would take it with this store accepted. */

@@ -1,32 +1,23 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
-import {
-  adviceSeparator,
-  anotherName,
-  attemptPrefix,
-  checkCredentialsAdvice,
-  ifRenamedAdvice,
-  ownerStackPrefix,
-  toDeleteDataAdvice,
-} from "../../contracts/driver-texts";
 import { contractOf } from "../../contracts/registry";
 import { sentence } from "../../util/error-text";
+import { asksFor, partsOf, step, type Message } from "../../util/errors";
 import type { DriverOutput } from "../process/driver-output";
-import { causeIn } from "./cause";
+import { causeOf, mapTexts } from "./cause";
 import type { DriverCallErrorDetails, Failure } from "./driver-call-error";
 
 /** Advice by verb, with `other` as the default. */
-type Hints = Partial<Record<Verb, string>> & { readonly other: string };
+type Hints = Partial<Record<Verb, Message>> & { readonly other: Message };
 
-const log = "the driver's log";
-const checkLog = `Check ${log}.`;
+const checkLog = step("Check the driver's log.", { do: "readLog" });
 const retry = "Fix the reported problem, then retry.";
 const checkStore = "Check that the store is running and reachable.";
 const checkDriver = "Check that the driver is running and can reach its store.";
 /** These requests come from the state or have no arguments, so the user cannot correct them. */
 const storedRequestHints = {
-  delete: `The request uses the stored inputs of the create. ${checkLog}`,
-  revoke: `The request uses the stored inputs of the grant. ${checkLog}`,
+  delete: ["The request uses the stored inputs of the create.", checkLog],
+  revoke: ["The request uses the stored inputs of the grant.", checkLog],
   identify: checkLog,
 };
 
@@ -141,84 +132,38 @@ export function defaultHint(
   terms: ContractTerms,
   verb: Verb = "identify",
   advice?: InputAdvice,
-): string {
+): Message {
   const hints = defaultHints(terms, advice).get(code);
   return hints?.[verb] ?? hints?.other ?? checkLog;
 }
 
-/** The bundled drivers write `cannot <attempt>: <cause>`, and give their own advice after a semicolon. */
-const bundledMessage = new RegExp(`^(\\w+: )?${attemptPrefix}`);
-const containsData = new RegExp(`^(.*)${adviceSeparator}(${toDeleteDataAdvice}.*)$`);
-const adviceOnRename = new RegExp(`${adviceSeparator}${ifRenamedAdvice}[^;]*$`);
-const adviceOnInputs = new RegExp(`${adviceSeparator}([^;]*${anotherName}[^;]*|${checkCredentialsAdvice})$`);
-/** The clause that names the owner's stack follows a semicolon too, but is no advice. */
-const ownAdvice = new RegExp(`${adviceSeparator}(?!${ownerStackPrefix}")`);
-
-/** A bundled driver's message without its advice, if it says that the bucket or database contains data. */
-export function notEmptyCause(reason: string): string | undefined {
-  const [line = ""] = reason.split("\n");
-  return bundledMessage.test(line) ? containsData.exec(line)?.[1]?.replace(adviceOnRename, "") : undefined;
-}
-
-/** True for a bundled driver's message that says what to do. */
-export function hasOwnAdvice(reason: string): boolean {
-  return bundledMessage.test(reason) && ownAdvice.test(reason);
-}
-
-/**
- * The cause in a driver's message, followed by one piece of advice: the driver's own, or else the default for the code.
- *
- * @param line One line of the driver's message.
- */
+/** The cause in a driver's message, followed by one piece of advice: the driver's own, or else the default for the code. */
 export function withAdvice(
-  line: string,
-  {
-    code,
-    terms,
-    verb,
-    advice,
-    hint,
-  }: Pick<DriverCallErrorDetails, "code" | "terms" | "verb" | "advice" | "hint">,
-): string {
+  details: Pick<DriverCallErrorDetails, "code" | "reason" | "report" | "terms" | "verb" | "advice" | "hint">,
+): Message {
+  const { code, report, terms, verb, advice, hint } = details;
   const general = hint ?? defaultHint(code, terms, verb, advice);
-  const cause = causeOf(line, code);
-  if (!bundledMessage.test(line)) return `${cause}. ${general}`;
-  const [, contents, toDelete] = containsData.exec(cause) ?? [];
-  if (verb === "delete" && contents !== undefined && toDelete !== undefined)
-    return `${contents}. ${toKeepData(advice)} ${sentence(toDelete)}`;
+  const said = `${causeOf(details)}.`;
+  if (report?.advice === undefined) return [said, general];
+  const cause = `${report.cause}.`;
+  if (report.reason === "NotEmpty" && verb === "delete")
+    return [cause, toKeepData(advice), sentence(report.advice)];
   // The driver does not know the inputs that choose a name or credentials, so the advice that names them wins.
-  const bare = cause.replace(adviceOnInputs, "");
-  if (bare !== cause && code === status.UNAUTHENTICATED) return `${bare}. ${general}`;
-  if (bare !== cause && code === status.ALREADY_EXISTS && hint === undefined) {
-    const step = nameTaken(terms, advice).replace(/^./, (letter) => letter.toUpperCase());
-    return `${bare}. ${verb === "create" ? `${step}.` : general}`;
-  }
+  if (report.reason === "CredentialsRejected" && code === status.UNAUTHENTICATED) return [cause, general];
+  if (report.reason === "NameTaken" && code === status.ALREADY_EXISTS && hint === undefined)
+    return [cause, verb === "create" ? sentence(nameTaken(terms, advice)) : general];
   const isFiller =
     hint === retry || hint === checkStore || (hint === undefined && codesWithOwnAdvice.includes(code));
-  return isFiller && ownAdvice.test(cause) ? `${cause}.` : `${cause}. ${general}`;
-}
-
-/** The cause in one line of a driver's message, without a final period. */
-export function causeOf(line: string, code: number): string {
-  const text = line.trim().replace(/\.$/, "");
-  return text === "" ? "the driver gave no reason" : causeIn(text, code === status.NOT_FOUND);
+  return isFiller ? said : [said, general];
 }
 
 const codesWithOwnAdvice: readonly number[] = [status.ALREADY_EXISTS, status.FAILED_PRECONDITION];
 
-/**
- * Rewrites advice that refers to the driver's log for a child process, whose only log is its output.
- *
- * @param lines The output that the error shows.
- * @returns `undefined` if the advice does not refer to the log.
- */
-function hintForChildProcess(hint: string, lines: readonly string[]): string | undefined {
-  if (!hint.includes(log)) return undefined;
-  const output =
-    lines.length > 0
-      ? "the driver's output below"
-      : "the driver's output after raising its log level; it printed nothing";
-  return hint.replace(log, output);
+/** A child process has no other log than its output. @param lines The output that the error shows. */
+function checkOutput(lines: readonly string[]): string {
+  return lines.length > 0
+    ? "Check the driver's output below."
+    : "Check the driver's output after raising its log level; it printed nothing.";
 }
 
 /** More lines would bury the cause under output about other calls. */
@@ -231,27 +176,29 @@ export async function withOutput(
   contract: ContractName,
   output?: DriverOutput,
 ): Promise<Failure> {
-  const { code, reason, undecodable, reading } = failure;
+  const { code, reason, report, undecodable, reading } = failure;
   if (output === undefined || undecodable || reading?.done !== undefined) return failure;
   if (code === status.UNAUTHENTICATED && output.credentialsAdvice !== undefined) {
     return { ...failure, hint: output.credentialsAdvice };
   }
-  const rewritten = output.withInputNames?.(reason) ?? reason;
-  if (rewritten !== reason) {
+  const rewritten = mapTexts(failure, (text) => output.withInputNames?.(text) ?? text);
+  if (rewritten.reason !== reason) {
     const hint =
       code === status.FAILED_PRECONDITION || failure.final === true
         ? "Correct the Driver and run pulumi up."
         : retry;
-    return { ...failure, reason: rewritten, hint };
+    return { ...rewritten, hint };
   }
   // The driver has responded, so it is running.
-  if (code === status.UNAVAILABLE && output.hidesLog && bundledMessage.test(reason))
+  if (code === status.UNAVAILABLE && output.hidesLog && report !== undefined)
     return { ...failure, hint: failure.hint ?? checkStore };
-  const advice = failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb);
-  if (hintForChildProcess(advice, []) === undefined) return failure;
+  const advice = partsOf(
+    failure.hint ?? reading?.hint ?? defaultHint(code, contractOf(contract).terms, verb),
+  );
+  if (!advice.some((part) => asksFor(part, "readLog"))) return failure;
   if (output.hidesLog) return { ...failure, hint: retry };
   const lines = (await output.lastLines()).slice(-shownLines);
-  const hint = hintForChildProcess(advice, lines) ?? advice;
+  const hint = advice.map((part) => (asksFor(part, "readLog") ? checkOutput(lines) : part));
   if (lines.length === 0) return { ...failure, hint };
   const message = reason === "" ? "the driver gave no reason" : reason;
   return { ...failure, hint, reason: [message, "Last output:", ...lines].join("\n") };

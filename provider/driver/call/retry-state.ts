@@ -1,9 +1,11 @@
 import { randomUUID } from "node:crypto";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, ContractTerms, UnaryMethod } from "../../contracts/contract";
+import { render } from "../../util/errors";
+import { causeOf, mapTexts } from "./cause";
 import { codeName, leavesOutcomeUnknown, recoveryOf, rpcName } from "./codes";
 import { DriverCallError, type Failure } from "./driver-call-error";
-import { causeOf, withAdvice } from "./hints";
+import { withAdvice } from "./hints";
 import { wholeSeconds } from "../progress";
 import { AttemptCodes } from "./retry";
 
@@ -22,6 +24,11 @@ const inProgressTimeoutSeconds = 600;
 
 /** The final error has the whole cause. */
 const maximumCauseLength = 300;
+
+function shortLine(text: string): string {
+  const whole = text.replace(/\s+/g, " ").trim();
+  return whole.length > maximumCauseLength ? `${whole.slice(0, maximumCauseLength)}…` : whole;
+}
 
 /** Tracks the attempts of one call, decides whether to retry, and builds the final error. */
 export class RetryState {
@@ -97,15 +104,15 @@ export class RetryState {
   }
 
   /** The notice of a retry. It is one line that starts with the cause, because Pulumi shows only the start of the last line. */
-  describe({ code, reason, hint, reading }: Failure): string {
+  describe(failure: Failure): string {
     const { subject, advice } = this.#target;
-    const whole = reason.replace(/\s+/g, " ").trim();
-    const line = whole.length > maximumCauseLength ? `${whole.slice(0, maximumCauseLength)}…` : whole;
+    const { code, hint, reading } = failure;
+    const shown = mapTexts(failure, shortLine);
     // Work in progress needs no remedy, and an unspecific error soon ends with its own.
     const hasRemedy = recoveryOf(code) === "retry" && code !== status.ABORTED && reading?.inProgress !== true;
     const summary = hasRemedy
-      ? withAdvice(line, { code, hint, advice, terms: this.#terms, verb: this.#method.verb })
-      : `${causeOf(line, code)}.`;
+      ? render(withAdvice({ ...shown, hint, advice, terms: this.#terms, verb: this.#method.verb }))
+      : `${causeOf(shown)}.`;
     const time = `${wholeSeconds(this.elapsed)} of ${this.#limitSeconds} s`;
     return `${summary} Retrying ${subject} (${rpcName(this.#method)}: ${codeName(code)}, attempt ${this.#attempts}, ${time})`;
   }
@@ -118,6 +125,7 @@ export class RetryState {
       code: failure.code,
       errorName: failure.reading?.name,
       reason: failure.reason,
+      report: failure.report,
       hint: failure.hint ?? failure.reading?.hint,
       unrecordedBucket: failure.unrecordedBucket,
       storeOverride: failure.storeOverride,

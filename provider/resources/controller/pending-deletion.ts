@@ -1,5 +1,4 @@
 // A BucketClaim whose bucket the driver refuses to delete. By then the team has no key, and no rights on the Bucket.
-import { adviceSeparator } from "../../contracts/driver-texts";
 import { stringAt } from "../../kubernetes/fields";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
@@ -11,7 +10,7 @@ export const pendingDeletionSteps = "docs/claims-reference.md#a-deletion-that-st
 
 const askPlatform = `Ask the platform team to keep the data or to delete it, with the steps in ${pendingDeletionSteps}.`;
 
-/** Matches the bundled driver's words, and the S3 error `BucketNotEmpty`, which other drivers pass on. */
+/** An Event has no trailer. This matches the bundled driver's words, and S3's `BucketNotEmpty`, which others pass on. */
 const notEmpty = /not ?empty/i;
 
 /** Explains the deletion if the driver's last answer was that the bucket has objects. */
@@ -22,7 +21,7 @@ export function remainingObjects(
   if (bucket === undefined || stringAt(bucket, "spec", "deletionPolicy") === "Retain") return undefined;
   const { message = "" } = events.filter(({ reason }) => reason === "FailedDeleteBucket").at(-1) ?? {};
   // The rest of the message advises a setting or a key that a team does not have.
-  const report = message.split(adviceSeparator).find((part) => notEmpty.test(part));
+  const report = message.split("; ").find((part) => notEmpty.test(part));
   if (report === undefined) return undefined;
   return (
     `Bucket ${bucketName(claim) ?? ""} has objects, so the driver has not deleted it, and the data still exists. ` +

@@ -230,15 +230,13 @@ function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown
     );
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
-    return new CosiError(
-      "DataProtected",
-      `${causeIn(error.details.reason)}. No setting was applied. ${remedy}`,
-      { diagnostics: error.call },
-    );
+    return new CosiError("DataProtected", `${causeIn(error.details)}. No setting was applied. ${remedy}`, {
+      diagnostics: error.call,
+    });
   }
   if (!hasCode(error, status.INVALID_ARGUMENT, status.OUT_OF_RANGE)) return error;
   const advice = "Correct that or revert the change, then run pulumi up.";
-  return new CosiError("SettingRejected", `${causeIn(error.details.reason)}. ${advice}`, {
+  return new CosiError("SettingRejected", `${causeIn(error.details)}. ${advice}`, {
     diagnostics: error.call,
   });
 }

@@ -26,6 +26,6 @@ export async function withGoneStore(
     if (confirmed.includes(store) || !isUnreachable(ctx, resource, error)) throw error;
     const { code, terms, verb, hint = defaultHint(code, terms, verb) } = error.details;
     const advice = `If this store no longer exists, run the command again with ${variable}=${[...confirmed, store].join()}.`;
-    throw new DriverCallError({ ...error.details, hint: `${hint} ${advice}` });
+    throw new DriverCallError({ ...error.details, hint: [hint, advice] });
   }
 }

@@ -1,8 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { checkCredentialsAdvice } from "../../../../provider/contracts/driver-texts";
-import { DriverError, type ErrorKind } from "../../../common/driver-error";
+import { DriverError, type ErrorKind, type DriverErrorOptions } from "../../../common/driver-error";
 import type { AccessKey } from "../../core/backend";
-import { kindOf, rejectionReason, unlessGone } from "../../core/store-error";
+import { kindOf, rejectionReason, unlessGone, credentialsRejected } from "../../core/store-error";
 import type { Tags } from "../../core/tags";
 import { type AdminApi, type AdminRequest, list, member, members, stringMember } from "../admin-api";
 import { decodeRecord, encodeRecord } from "../record-text";
@@ -132,7 +131,8 @@ export class GarageApi {
     if (all.length >= MAX_LISTED) {
       throw new DriverError(
         "failed-precondition",
-        `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED} keys, so the driver could miss one; delete unused keys`,
+        `Garage at ${this.api.endpoint} lists at most ${MAX_LISTED} keys, so the driver could miss one`,
+        { advice: "delete unused keys" },
       );
     }
     return all
@@ -204,9 +204,8 @@ export class GarageApi {
       if (Date.now() > deadline) {
         throw new DriverError(
           "unavailable",
-          `Garage's nodes disagree about the key "${labelOf(listed)}", which is listed but not found; ` +
-            "check `garage status`, and try again when all nodes are connected",
-          { cause: rejection },
+          `Garage's nodes disagree about the key "${labelOf(listed)}", which is listed but not found`,
+          { advice: "check `garage status`, and try again when all nodes are connected", cause: rejection },
         );
       }
       await sleep(pause);
@@ -221,12 +220,12 @@ export class GarageApi {
   /** Garage responds with "Invalid bearer token" both to an invalid token and to one whose scope lacks the operation. */
   async #explainDenial({ path }: AdminRequest, denial: Error): Promise<Error> {
     const garage = `Garage at ${this.api.endpoint}`;
-    const explained = (kind: ErrorKind, text: string) => new DriverError(kind, text, { cause: denial });
+    const explained = (kind: ErrorKind, text: string, options?: DriverErrorOptions) =>
+      new DriverError(kind, text, { ...options, cause: denial });
     if (denial.message.includes("token must be provided")) {
-      return explained(
-        "failed-precondition",
-        `${garage} received no admin token; make the proxy in front of it pass on the Authorization header`,
-      );
+      return explained("failed-precondition", `${garage} received no admin token`, {
+        advice: "make the proxy in front of it pass on the Authorization header",
+      });
     }
     const operation = path.replace("/v2/", "");
     try {
@@ -235,8 +234,8 @@ export class GarageApi {
       if (!isDenied(error)) return denial;
       return explained(
         "unauthenticated",
-        `Garage rejects the admin token, which is wrong, expired or deleted (${operation} at ${this.api.endpoint}); ` +
-          checkCredentialsAdvice,
+        `Garage rejects the admin token, which is wrong, expired or deleted (${operation} at ${this.api.endpoint})`,
+        credentialsRejected,
       );
     }
     return explained(

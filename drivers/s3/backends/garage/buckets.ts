@@ -70,7 +70,8 @@ export class GarageBuckets implements BucketStore {
     ) {
       throw new DriverError(
         "failed-precondition",
-        `it is an alias of bucket ${quote(recordedName(attached))}; take ownership under that name`,
+        `it is an alias of bucket ${quote(recordedName(attached))}`,
+        { advice: "take ownership under that name" },
       );
     }
     const key = attached ?? (await this.#unusedKey(name, record));
@@ -104,18 +105,18 @@ export class GarageBuckets implements BucketStore {
   async #deleteRemnant(name: string, { key, bucket }: OwnedBucket): Promise<void> {
     const { id } = bucket;
     const kept = (reason: string) =>
-      new DriverError(
-        "failed-precondition",
-        `Garage still has it as bucket ${id}, but ${reason}; delete that bucket in Garage, or keep it and delete only ` +
+      new DriverError("failed-precondition", `Garage still has it as bucket ${id}, but ${reason}`, {
+        advice:
+          "delete that bucket in Garage, or keep it and delete only " +
           `its ownership key ${key.id}; then delete again`,
-      );
+      });
     const obstacle = obstacleTo(name, key, bucket);
     if (obstacle !== undefined) throw kept(obstacle);
     await unlessGone(this.keys.deleteBucket(key, id)).catch((error: unknown) => {
       throw error instanceof Error && error.name === "BucketNotEmpty" ? kept("it is not empty") : error;
     });
     if ((await unlessGone(this.api.bucketWithId(id))) !== undefined)
-      throw new DriverError("unavailable", `Garage still has it as bucket ${id}; try again`);
+      throw new DriverError("unavailable", `Garage still has it as bucket ${id}`, { advice: "try again" });
   }
 
   async withClient<T>(
@@ -149,11 +150,10 @@ export class GarageBuckets implements BucketStore {
   async #deleteTemporaryKeys(label: string): Promise<void> {
     const keys = await this.api.keys(label);
     await this.api.deleteKeys(keys).catch((error: unknown) => {
-      throw new DriverError(
-        kindOf(error),
-        `${reasonOf(error)}; the temporary key "${label}" may remain until the bucket's settings are next read or written`,
-        { cause: error },
-      );
+      throw new DriverError(kindOf(error), reasonOf(error), {
+        advice: `the temporary key "${label}" may remain until the bucket's settings are next read or written`,
+        cause: error,
+      });
     });
   }
 
@@ -182,7 +182,7 @@ function soleKey(name: string, bucket: GarageBucket): GarageKey {
   if (other === undefined) return key;
   throw new DriverError(
     "failed-precondition",
-    `Garage's bucket ${bucket.id} also has an owner under the name ${quote(recordedName(other))}; retain the bucket, ` +
-      `or delete the ownership key ${other.id} if nobody uses that name`,
+    `Garage's bucket ${bucket.id} also has an owner under the name ${quote(recordedName(other))}`,
+    { advice: "retain the bucket, " + `or delete the ownership key ${other.id} if nobody uses that name` },
   );
 }

@@ -1,4 +1,3 @@
-import { anotherName } from "../../../../provider/contracts/driver-texts";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
@@ -53,10 +52,10 @@ export class GarageCreates implements CreateIntents {
       return {};
     }
     if (recordedName(key) !== name) {
-      throw new DriverError(
-        "already-exists",
-        `it is an alias of bucket ${quote(recordedName(key))}; choose ${anotherName}, or adopt it by its id`,
-      );
+      throw new DriverError("already-exists", `it is an alias of bucket ${quote(recordedName(key))}`, {
+        reason: "NameTaken",
+        advice: "choose another name, or adopt it by its id",
+      });
     }
     // Garage stores an alias before it adds it to the bucket's list, and a delete removes only the listed ones.
     return isUnfinished(key) && !bucket.globalAliases.includes(name) ? undefined : key.record;
@@ -92,8 +91,8 @@ export class GarageCreates implements CreateIntents {
       if (begun.globalAliases.some((alias) => alias !== name)) {
         throw new DriverError(
           "failed-precondition",
-          `an earlier attempt created Garage's bucket ${begun.id}, which has been given another alias; ` +
-            `delete its ownership key ${key.id}, then create again`,
+          `an earlier attempt created Garage's bucket ${begun.id}, which has been given another alias`,
+          { advice: `delete its ownership key ${key.id}, then create again` },
         );
       }
       await this.api.allow(begun.id, key.id, FULL_ACCESS);

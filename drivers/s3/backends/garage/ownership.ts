@@ -1,4 +1,3 @@
-import { adviceSeparator } from "../../../../provider/contracts/driver-texts";
 import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { quote } from "../../../common/text";
 import { unlessGone } from "../../core/store-error";
@@ -121,8 +120,8 @@ export class OwnershipKeys {
     const fact =
       first.id === name ? "is the ID of a Garage bucket" : `is only a local alias of Garage's bucket ${ids}`;
     return alias === undefined
-      ? `${quote(name)} ${fact}${adviceSeparator}give the bucket a global alias with \`garage bucket alias ${matching.length === 1 ? first.id : "<ID>"} <name>\`, and use that name`
-      : `${quote(name)} ${fact}${adviceSeparator}use its global alias ${quote(alias)}`;
+      ? `${quote(name)} ${fact}; give the bucket a global alias with \`garage bucket alias ${matching.length === 1 ? first.id : "<ID>"} <name>\`, and use that name`
+      : `${quote(name)} ${fact}; use its global alias ${quote(alias)}`;
   }
 }
 

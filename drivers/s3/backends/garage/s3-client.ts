@@ -31,9 +31,11 @@ function explainRejection(endpoint: string, keyId: string, cause: Error): Driver
   if (cause.message.includes("Invalid signature")) {
     return new DriverError(
       "failed-precondition",
-      `${endpoint} rejects the signature of a key that Garage's admin API confirms, so a proxy changes the requests; ` +
-        "make the proxy pass on the Host header, the other signed headers and the path unchanged",
-      { cause },
+      `${endpoint} rejects the signature of a key that Garage's admin API confirms, so a proxy changes the requests`,
+      {
+        advice: "make the proxy pass on the Host header, the other signed headers and the path unchanged",
+        cause,
+      },
     );
   }
   if (cause.message.includes("has expired")) {
@@ -43,8 +45,11 @@ function explainRejection(endpoint: string, keyId: string, cause: Error): Driver
   // A node that was down learns of a new key some time after it has started.
   return new DriverError(
     "unavailable",
-    `${endpoint} does not know the key ${keyId}, which Garage's admin API has; check that both addresses lead to the ` +
-      "same cluster, and that the node has a role in its layout",
-    { cause },
+    `${endpoint} does not know the key ${keyId}, which Garage's admin API has`,
+    {
+      advice:
+        "check that both addresses lead to the " + "same cluster, and that the node has a role in its layout",
+      cause,
+    },
   );
 }

@@ -53,10 +53,9 @@ export class IamRoles implements RoleStore {
 
   async requireTrusted(trust: Trust): Promise<void> {
     if (!(await this.isSupported()))
-      throw new DriverError(
-        "failed-precondition",
-        "this version of the store cannot grant roles; upgrade it, or use Key",
-      );
+      throw new DriverError("failed-precondition", "this version of the store cannot grant roles", {
+        advice: "upgrade it, or use Key",
+      });
     await findProvider(this.context.store.iam, trust);
   }
 
@@ -85,7 +84,7 @@ export class IamRoles implements RoleStore {
   async setPermissions(role: string, permissions: readonly Permission[]): Promise<Role> {
     const found = await this.#find(role);
     if (found?.Arn === undefined || found.RoleId === undefined)
-      throw new DriverError("unavailable", `IAM role "${role}" is not visible yet; try again`);
+      throw new DriverError("unavailable", `IAM role "${role}" is not visible yet`, { advice: "try again" });
     await this.dialect.putPolicy(role, permissions, found);
     return { arn: found.Arn, id: found.RoleId };
   }
@@ -107,8 +106,8 @@ export class IamRoles implements RoleStore {
       throw new DriverError(
         "failed-precondition",
         `the driver's policy is detached from role "${role}", but the role has other policies, or the policy has ` +
-          "other users; detach them, then revoke again",
-        { cause: error },
+          "other users",
+        { advice: "detach them, then revoke again", cause: error },
       );
     }
     recent.forget(role);

@@ -44,8 +44,8 @@ export async function findProvider(iam: IAMClient, { issuer, audience }: Trust):
   }
   throw new DriverError(
     "failed-precondition",
-    `the store has no OpenID Connect provider for ${issuer} with the client ID "${audience}"; ` +
-      "register it, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE",
+    `the store has no OpenID Connect provider for ${issuer} with the client ID "${audience}"`,
+    { advice: "register it, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE" },
   );
 }
 

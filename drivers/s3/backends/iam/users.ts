@@ -120,9 +120,13 @@ export class IamUsers implements UserStore {
     if (length < MAX_KEYS) return;
     throw new DriverError(
       "failed-precondition",
-      `user "${user}" already has ${length} keys, and the driver cannot know which one is in use; as the store's ` +
-        `administrator, run ${command`aws iam list-access-keys --user-name ${user}`}, and delete each key that is not ` +
-        "in the access's Secret. The sidecar's next attempt then succeeds",
+      `user "${user}" already has ${length} keys, and the driver cannot know which one is in use`,
+      {
+        advice:
+          "as the store's " +
+          `administrator, run ${command`aws iam list-access-keys --user-name ${user}`}, and delete each key that is not ` +
+          "in the access's Secret. The sidecar's next attempt then succeeds",
+      },
     );
   }
 
@@ -351,8 +355,11 @@ export class IamUsers implements UserStore {
       if (!isUnsupported(error)) throw error;
       throw new DriverError(
         "failed-precondition",
-        `the store at ${this.config.iamEndpoint ?? "AWS"} has no IAM API for users; set S3_DRIVER_BACKEND to minio, garage or ceph, or correct S3_DRIVER_IAM_ENDPOINT`,
-        { cause: error },
+        `the store at ${this.config.iamEndpoint ?? "AWS"} has no IAM API for users`,
+        {
+          advice: "set S3_DRIVER_BACKEND to minio, garage or ceph, or correct S3_DRIVER_IAM_ENDPOINT",
+          cause: error,
+        },
       );
     }
   }
@@ -392,7 +399,8 @@ export class IamUsers implements UserStore {
       return await this.recent.retryStale(user, request);
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
-      throw new DriverError("unavailable", `IAM user "${user}" is not visible yet; try again`, {
+      throw new DriverError("unavailable", `IAM user "${user}" is not visible yet`, {
+        advice: "try again",
         cause: error,
       });
     }
@@ -405,14 +413,13 @@ const OWN = /access keys|delete policies/i;
 function keptUser(user: string, cause: unknown): DriverError {
   const { message } = toDriverError(cause, `remove IAM user "${user}"`);
   return OWN.test(message)
-    ? new DriverError(
-        "unavailable",
-        `the driver ${message}; the key or policy is not visible yet; try again`,
-        { cause },
-      )
+    ? new DriverError("unavailable", `the driver ${message}; the key or policy is not visible yet`, {
+        advice: "try again",
+        cause,
+      })
     : new DriverError(
         "failed-precondition",
-        `its keys and inline policies are revoked, but the driver ${message}; remove the user's groups, attached policies and password, then revoke again`,
-        { cause },
+        `its keys and inline policies are revoked, but the driver ${message}`,
+        { advice: "remove the user's groups, attached policies and password, then revoke again", cause },
       );
 }

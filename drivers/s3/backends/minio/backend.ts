@@ -321,9 +321,8 @@ function policyNamesIn(info: unknown): string[] {
 /** With this code, `add-user` is rejected for every administrator. */
 function explainLdap(error: unknown): never {
   if (!(error instanceof Error && error.name === "XMinioIAMActionNotAllowed")) throw error;
-  throw new DriverError(
-    "failed-precondition",
-    "MinIO creates no users while LDAP is enabled; create a key in MinIO and pass it as existingAccount",
-    { cause: error },
-  );
+  throw new DriverError("failed-precondition", "MinIO creates no users while LDAP is enabled", {
+    advice: "create a key in MinIO and pass it as existingAccount",
+    cause: error,
+  });
 }

@@ -87,8 +87,8 @@ export class MinioRoles implements RoleStore {
       if (target === undefined) {
         throw new DriverError(
           "failed-precondition",
-          `MinIO's role policies are full (${rolePolicies.join(", ")}); add a name to its role_policy, then ` +
-            "restart MinIO and the driver",
+          `MinIO's role policies are full (${rolePolicies.join(", ")})`,
+          { advice: "add a name to its role_policy, then " + "restart MinIO and the driver" },
         );
       }
       await this.#put(role, policyDocument(...statements(target)));
@@ -136,7 +136,8 @@ export class MinioRoles implements RoleStore {
     if (issuer !== this.oidc?.issuer || audience !== this.oidc.audience) {
       throw new DriverError(
         "failed-precondition",
-        `the account was granted for ${issuer} and the audience "${audience}", which the driver no longer uses; replace the access`,
+        `the account was granted for ${issuer} and the audience "${audience}", which the driver no longer uses`,
+        { advice: "replace the access" },
       );
     }
     return (this.#provider ??= this.#findProvider(this.oidc).catch((error: unknown) => {
@@ -161,8 +162,8 @@ export class MinioRoles implements RoleStore {
     }
     throw new DriverError(
       "failed-precondition",
-      `MinIO has no active OpenID provider with config_url=${configUrl}, client_id=${audience} and a role_policy; ` +
-        "configure one, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE",
+      `MinIO has no active OpenID provider with config_url=${configUrl}, client_id=${audience} and a role_policy`,
+      { advice: "configure one, or correct S3_DRIVER_OIDC_ISSUER and S3_DRIVER_OIDC_AUDIENCE" },
     );
   }
 }
@@ -178,10 +179,9 @@ async function* providerNames(listAll: () => Promise<unknown>): AsyncIterable<st
 function statementsOf(name: string, policy: unknown): readonly RoleStatement[] {
   const { statements, problem } = readPolicy(policy);
   if (problem === "malformed")
-    throw new DriverError(
-      "failed-precondition",
-      `MinIO's policy "${name}" cannot be read; correct or remove it`,
-    );
+    throw new DriverError("failed-precondition", `MinIO's policy "${name}" cannot be read`, {
+      advice: "correct or remove it",
+    });
   return statements as readonly RoleStatement[];
 }
 
@@ -191,6 +191,7 @@ function requireUnused(policies: Policies, rolePolicies: readonly string[]): voi
   if (foreign === undefined) return;
   throw new DriverError(
     "failed-precondition",
-    `MinIO's role policy "${foreign}" has statements that the driver did not write; remove them, or set role_policy to unused names`,
+    `MinIO's role policy "${foreign}" has statements that the driver did not write`,
+    { advice: "remove them, or set role_policy to unused names" },
   );
 }

@@ -68,11 +68,9 @@ export function plainBackend(context: BackendContext): Backend {
 /** A revoke fails too: another backend may have issued the key, and it would stay valid. */
 function rejectAccount(): Promise<never> {
   return Promise.reject(
-    new DriverError(
-      "failed-precondition",
-      `${NO_USERS}, so it cannot issue or revoke one; create the key in the store and pass it as existingAccount, ` +
-        "or change S3_DRIVER_BACKEND",
-    ),
+    new DriverError("failed-precondition", `${NO_USERS}, so it cannot issue or revoke one`, {
+      advice: "create the key in the store and pass it as existingAccount, " + "or change S3_DRIVER_BACKEND",
+    }),
   );
 }
 

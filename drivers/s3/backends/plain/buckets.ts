@@ -1,5 +1,4 @@
 import { CreateBucketCommand, ListObjectsV2Command } from "@aws-sdk/client-s3";
-import { adoptByIdAdvice, anotherName } from "../../../../provider/contracts/driver-texts";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
@@ -51,7 +50,7 @@ export class PlainBuckets extends TaggedBuckets {
     const record = await this.recordOf(name).catch((error: unknown) => {
       if (kindOf(error) !== "permission-denied" && !isOfOtherRegion(error)) throw error;
       const advice = isOfOtherRegion(error) ? "check AWS_REGION" : "another account may have the name";
-      throw new DriverError(kindOf(error), `${reasonOf(error)}; ${advice}`, { cause: error });
+      throw new DriverError(kindOf(error), reasonOf(error), { advice, cause: error });
     });
     if (record !== undefined && isUnclaimed(record) && !this.intents.isConfirmed(name)) throw unknownOrigin();
     return record;
@@ -82,7 +81,9 @@ export class PlainBuckets extends TaggedBuckets {
     else if (this.unsupported.records === undefined) await super.setRecord(name, record);
     else if (Object.keys(record).length > 0) {
       const reason = `${this.unsupported.records}, so it cannot record an owner`;
-      throw new DriverError("failed-precondition", `${reason}; adopt the bucket without taking ownership`);
+      throw new DriverError("failed-precondition", reason, {
+        advice: "adopt the bucket without taking ownership",
+      });
     }
   }
 
@@ -91,7 +92,10 @@ export class PlainBuckets extends TaggedBuckets {
     const { Contents: [object] = [] } = await this.#list(name);
     if (object !== undefined) {
       const contents = `it holds objects, such as ${quote(object.Key ?? "")}`;
-      throw new DriverError("failed-precondition", `it is not empty: ${contents}; remove them`);
+      throw new DriverError("failed-precondition", `it is not empty: ${contents}`, {
+        reason: "ObjectsRemain",
+        advice: "remove them",
+      });
     }
     this.recent?.forget(`new bucket ${name}`);
     await super.delete(name);
@@ -106,7 +110,9 @@ export class PlainBuckets extends TaggedBuckets {
       return false;
     }
     if (await readUntil(UNTIL_VISIBLE_MS, () => unlessGone(list()), Boolean)) return true;
-    throw new DriverError("unavailable", "the store does not show the new bucket yet; try again");
+    throw new DriverError("unavailable", "the store does not show the new bucket yet", {
+      advice: "try again",
+    });
   }
 
   #list(Bucket: string) {
@@ -131,7 +137,7 @@ export class PlainBuckets extends TaggedBuckets {
   async #looksNew(name: string): Promise<boolean> {
     const listing = await readUntil(UNTIL_VISIBLE_MS, () => unlessGone(this.#list(name)), Boolean);
     if (listing === undefined)
-      throw new DriverError("unavailable", "the store does not show it yet; try again");
+      throw new DriverError("unavailable", "the store does not show it yet", { advice: "try again" });
     const { Contents = [] } = listing;
     const tags = (await this.#tagsOfExisting(name)) ?? {};
     return (
@@ -171,7 +177,12 @@ function isNotImplemented(error: unknown): boolean {
 function unknownOrigin(): DriverError {
   return new DriverError(
     "failed-precondition",
-    `it already exists, and no ownership record shows who created it; ${adoptByIdAdvice} or choose ` +
-      `${anotherName}; if an interrupted run left it empty, delete it in the store and try again`,
+    "it already exists, and no ownership record shows who created it",
+    {
+      reason: "NameTaken",
+      advice:
+        "adopt it with existingBucketId or choose another name; " +
+        "if an interrupted run left it empty, delete it in the store and try again",
+    },
   );
 }

@@ -15,10 +15,9 @@ export function storeKeysOf(secrets: ReadonlyMap<string, string>): StoreCredenti
   if (accessKeyId === "" && secretAccessKey === "") return undefined;
   if (accessKeyId === "" || secretAccessKey === "") {
     const missing = accessKeyId === "" ? "AccessKeyId" : "SecretKey";
-    throw new DriverError(
-      "unauthenticated",
-      `secrets: key "${missing}" is missing; set both AccessKeyId and SecretKey`,
-    );
+    throw new DriverError("unauthenticated", `secrets: key "${missing}" is missing`, {
+      advice: "set both AccessKeyId and SecretKey",
+    });
   }
   return { accessKeyId, secretAccessKey, ...(sessionToken === "" ? {} : { sessionToken }) };
 }

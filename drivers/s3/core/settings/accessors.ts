@@ -229,7 +229,9 @@ async function readTags({ backend, Bucket }: OpenBucket): Promise<Tags> {
   const tags = await backend.buckets.recordOf(Bucket);
   // Writing tags on top of a stale response would erase the ownership record.
   if (tags === undefined)
-    throw new DriverError("unavailable", "the store did not return the bucket's tags; try again");
+    throw new DriverError("unavailable", "the store did not return the bucket's tags", {
+      advice: "try again",
+    });
   return tags;
 }
 

@@ -6,7 +6,7 @@ import type { Backend } from "../backend";
 import type { BucketSettings } from "./bucket-settings";
 import type { Rule } from "./lifecycle-rules";
 import { applySettings } from "./pipeline";
-import { invalidSetting } from "./setting-refusal";
+import { rejectedParameter } from "./setting-refusal";
 
 /**
  * Applies the settings in the parameters of a create, except the owner.
@@ -37,7 +37,7 @@ export async function applyParameters(
     lifecycleRules: { rules },
   };
   const invalid = (field: SettingField, reason: string) =>
-    invalidSetting(given[field]?.[0] ?? field, `${reason}; change or remove the parameter`);
+    rejectedParameter(given[field]?.[0] ?? field, reason);
   // Parameters have never required the permission to read a setting. Unverified lifecycle rules could delete data.
   const mayBeUnreadable = fields.filter((field) => field !== "lifecycleRules");
   // Removing the policy ends public access, so it must not depend on the other settings.

@@ -183,7 +183,9 @@ async function replace(
   if (problem !== undefined) {
     const outcome = `The setting ${field} was not applied, because it can lose, lock or publish objects`;
     await requireRecord(bucket.backend, bucket.Bucket, bucket.record ?? {}, outcome);
-    throw invalid(field, problem);
+    const error = invalid(field, problem);
+    if (bucket.backend.recordsAreOptional !== true) throw error;
+    throw new DriverError(error.kind, error.report.cause, { ...error.report, reason: "AdoptionRequired" });
   }
   const rejection = otherOwnerError(bucket, field, wanted, previous);
   if (rejection !== undefined) throw rejection;
@@ -263,8 +265,8 @@ async function readBack(
   if (isWanted(last) || !isEarlier(last)) return { stored: last, isLate: true };
   throw new DriverError(
     "unavailable",
-    `setting "${field}" was written, but the store still returns the earlier value; try again, and if that ` +
-      "persists, the store ignores this value, so change or remove it",
+    `setting "${field}" was written, but the store still returns the earlier value`,
+    { advice: "try again, and if that " + "persists, the store ignores this value, so change or remove it" },
   );
 }
 

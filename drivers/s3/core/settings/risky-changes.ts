@@ -1,4 +1,3 @@
-import { adoptByIdAdvice } from "../../../../provider/contracts/driver-texts";
 import { readLifecycleDocument, soonerExpiries } from "../../../../provider/contracts/extension/expiry-rules";
 import { type SettingField, hasEffect } from "../../../../provider/contracts/extension/fields";
 import { losesDeny, onlyLosesAllow } from "../../../../provider/contracts/extension/policy";
@@ -35,7 +34,9 @@ export function unverifiedProblem(
     "this change can lose, lock or publish objects, and no ownership record shows that the bucket is still the one " +
     "that was created";
   // Where a record is required, the caller knows how its user confirms a bucket.
-  return mayLackRecord ? `${problem}; to confirm that it is yours, ${adoptByIdAdvice} "${Bucket}"` : problem;
+  return mayLackRecord
+    ? `${problem}; to confirm that it is yours, adopt it with existingBucketId "${Bucket}"`
+    : problem;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { GetBucketLocationCommand, type S3Client, S3ServiceException } from "@aws-sdk/client-s3";
-import { DriverError } from "../../../common/driver-error";
+import { DriverError, type DriverErrorOptions } from "../../../common/driver-error";
 import { isRejection, rejectionReason } from "../store-error";
 
 /**
@@ -12,15 +12,21 @@ export async function setting<T>(key: string, request: Promise<T>): Promise<T> {
     return await request;
   } catch (error) {
     const rejection = rejectionReason(error);
-    throw rejection === undefined
-      ? error
-      : invalidSetting(key, `${rejection}; change or remove the parameter`);
+    throw rejection === undefined ? error : rejectedParameter(key, rejection);
   }
 }
 
 /** The error for a setting that cannot be applied. */
-export function invalidSetting(key: string, reason: string): DriverError {
-  return new DriverError("invalid-argument", `parameters: key "${key}": ${reason}`);
+export function invalidSetting(key: string, reason: string, options?: DriverErrorOptions): DriverError {
+  return new DriverError("invalid-argument", `parameters: key "${key}": ${reason}`, options);
+}
+
+/** The error for a parameter whose setting the store has rejected. */
+export function rejectedParameter(key: string, problem: string): DriverError {
+  return invalidSetting(key, problem, {
+    reason: "ParameterRejected",
+    advice: "change or remove the parameter",
+  });
 }
 
 /** The error codes for a setting that a bucket does not have. */

@@ -1,6 +1,6 @@
 import { shellWord } from "../../../../gen/libraries";
-import { adviceSeparator, attemptPrefix } from "../../../contracts/driver-texts";
 import { contractTerms } from "../../../contracts/registry";
+import { causeIn } from "../../../driver/call/cause";
 import type { DriverCallError } from "../../../driver/call/driver-call-error";
 import { acceptStoreVariable, storeScope } from "../../../driver/call/store-scope";
 import { withReplaceWithFirst } from "../../../pulumi/replace-with-advice";
@@ -30,12 +30,9 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
   );
 }
 
-/**
- * Extracts the explanation from a NOT_FOUND in which the bundled driver says that the store has the bucket under
- * another name. Only that message has advice after a semicolon, so a plain NOT_FOUND gives `undefined`.
- */
+/** What a bundled driver has said about a missing bucket that the store has under another name. */
 export function explanationOf({ details }: DriverCallError): string | undefined {
-  return new RegExp(`^${attemptPrefix}[^:]*: (.*${adviceSeparator}.*)$`).exec(details.reason)?.[1];
+  return details.report?.reason === "OtherName" ? causeIn(details) : undefined;
 }
 
 /**

@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { notCreatedByDriver } from "../../../contracts/driver-texts";
 import { extensionClient } from "../../../contracts/extension/client";
 import { copyDatabaseAdvice } from "../../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../../contracts/metadata";
@@ -115,7 +114,7 @@ export async function takeOwnership(
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
     throw new CosiError(
       "OwnershipNotTaken",
-      `${causeIn(error.details.reason)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
+      `${causeIn(error.details)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
         "set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
       { cause: error, diagnostics: error.call },
     );
@@ -124,7 +123,7 @@ export async function takeOwnership(
 
 /** The code alone also stands for an interrupted create, and for failures of the server. */
 function isForeignDatabase(error: unknown): boolean {
-  return hasCode(error, status.FAILED_PRECONDITION) && error.details.reason.includes(notCreatedByDriver);
+  return hasCode(error, status.FAILED_PRECONDITION) && error.details.report?.reason === "Foreign";
 }
 
 function notFound(

@@ -3,7 +3,6 @@
 import { status } from "@grpc/grpc-js";
 import { dropsOnDelete } from "../../../contracts/extension/database-settings";
 import { DriverCallError } from "../../../driver/call/driver-call-error";
-import { hasOwnAdvice, notEmptyCause } from "../../../driver/call/hints";
 import { hasCode } from "../../../driver/call/outcome";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
@@ -42,9 +41,9 @@ function withAdviceOnData(
   step: Step,
 ): DriverCallError {
   const { details } = error;
-  const { reason, terms } = details;
-  const cause = notEmptyCause(reason);
-  const isOtherProblem = cause === undefined && (details.hint !== undefined || hasOwnAdvice(reason));
+  const { report, terms } = details;
+  const cause = report?.reason === "NotEmpty" ? report.cause : undefined;
+  const isOtherProblem = cause === undefined && (details.hint !== undefined || report?.advice !== undefined);
   if (details.verb !== "delete" || isOtherProblem) return error;
   const noun = dataNoun(outputs.driver);
   const sentences =
@@ -56,7 +55,7 @@ function withAdviceOnData(
       : notEmptyAdvice(ctx, outputs, step);
   return new DriverCallError({
     ...details,
-    reason: cause ?? reason,
+    report: cause === undefined ? report : { cause },
     hint: sentences.join(" "),
     subject: details.subject.replace(terms.object, noun),
   });

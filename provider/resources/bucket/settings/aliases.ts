@@ -1,6 +1,4 @@
-import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../../contracts/extension/client";
-import { hasCode } from "../../../driver/call/outcome";
 import { storeScope } from "../../../driver/call/store-scope";
 import type { RunContext } from "../../../run/context";
 import { isBundledS3Driver } from "../../driver/capabilities";
@@ -22,12 +20,6 @@ export async function aliasesOf(ctx: RunContext, bucket: BucketOutputs, bucketId
   const mayBeShared = existingBucketId !== undefined || ctx.buckets.hasAdopted;
   const mayMatter = product === undefined ? mayBeShared : product === "Garage";
   if (!mayMatter || !isBundledS3Driver(driver) || storeScope.getStore()?.isGone === true) return [];
-  try {
-    const client = extensionClient(connect(ctx, driver), targetOf(ctx, bucket, bucketId));
-    return (await client.listBucketAliases({ bucketId })).aliases;
-  } catch (error) {
-    // An older driver has no such call, so only the bucket's own ID can be compared.
-    if (hasCode(error, status.UNIMPLEMENTED)) return [];
-    throw error;
-  }
+  const client = extensionClient(connect(ctx, driver), targetOf(ctx, bucket, bucketId));
+  return (await client.listBucketAliases({ bucketId })).aliases;
 }

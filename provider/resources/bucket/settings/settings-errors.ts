@@ -1,5 +1,4 @@
 import { status } from "@grpc/grpc-js";
-import { adoptByIdAdvice } from "../../../contracts/driver-texts";
 import type { SettingField } from "../../../contracts/extension/fields";
 import { causeIn } from "../../../driver/call/cause";
 import { hasCode } from "../../../driver/call/outcome";
@@ -21,18 +20,18 @@ export function explain(
   write?: { inputs: CheckedInputs; field: SettingField },
 ): unknown {
   if (hasCode(error, status.INVALID_ARGUMENT)) {
-    const { reason } = error.details;
+    const cause = causeIn(error.details);
     const advice =
-      write && reason.includes(adoptByIdAdvice)
+      write && error.details.report?.reason === "AdoptionRequired"
         ? adoptionSteps(write.inputs, write.field)
         : "Change or remove the setting, then run pulumi up.";
-    const masked = write ? withoutSetting(reason, write.inputs, write.field) : reason;
-    return new CosiError("SettingRejected", `${causeIn(masked)}. ${advice}`, { diagnostics: error.call });
+    const masked = write ? withoutSetting(cause, write.inputs, write.field) : cause;
+    return new CosiError("SettingRejected", `${masked}. ${advice}`, { diagnostics: error.call });
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(
       "DataProtected",
-      `${causeIn(error.details.reason)}. The setting was not applied. Declare it in the ` +
+      `${causeIn(error.details)}. The setting was not applied. Declare it in the ` +
         "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
       { diagnostics: error.call },
     );

@@ -9,6 +9,7 @@ import { DriverCallError } from "../../../../provider/driver/call/driver-call-er
 import { provesNothingCreated } from "../../../../provider/driver/call/outcome";
 import { pauseBeforeRetry, sleep } from "../../../../provider/driver/call/retry";
 import { defaultTimeouts, type ConnectionSettings } from "../../../../provider/driver/settings";
+import { render } from "../../../../provider/util/errors";
 import { forEachContract } from "../../../support/contracts-under-test";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
@@ -552,14 +553,14 @@ forEachContract("defaultHint", (contract) => {
     [99, all, /driver's log/],
   ] as const) {
     it(`suggests a remedy for ${status[code] ?? code}`, () => {
-      for (const verb of verbs) assert.match(defaultHint(code, terms, verb), text, verb);
+      for (const verb of verbs) assert.match(render(defaultHint(code, terms, verb)), text, verb);
     });
   }
 
   it("does not suggest correcting stored inputs or a call without arguments", () => {
     for (const code of [status.INVALID_ARGUMENT, status.OUT_OF_RANGE]) {
       for (const verb of ["delete", "revoke", "identify"] as const) {
-        assert.doesNotMatch(defaultHint(code, terms, verb), /correct|choose/i);
+        assert.doesNotMatch(render(defaultHint(code, terms, verb)), /correct|choose/i);
       }
     }
   });
