@@ -396,9 +396,9 @@ export class Accounts {
       );
     }
     if (tags[TAG.bucket] !== bucket) {
-      throw new ForeignAccountError(
-        `the account belongs to bucket "${tags[TAG.bucket] ?? "?"}"; nothing was revoked`,
-      );
+      throw new ForeignAccountError(`the account belongs to bucket "${tags[TAG.bucket] ?? "?"}"`, {
+        advice: "nothing was revoked",
+      });
     }
     return tags;
   }

@@ -21,7 +21,8 @@ export function requireSameBucket(before: Tags, now: Tags | undefined): void {
   if (now === undefined || IDENTITY.every((key) => now[key] === before[key])) return;
   throw new DriverError(
     "failed-precondition",
-    "the bucket was replaced or its ownership tags changed while it was being emptied; emptying stopped",
+    "the bucket was replaced or its ownership tags changed while it was being emptied",
+    { advice: "emptying stopped" },
   );
 }
 

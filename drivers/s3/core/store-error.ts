@@ -246,6 +246,12 @@ export function toDriverError(error: unknown, attempt: string): DriverError {
   return new DriverError(kindOf(error), report.cause, { ...report, attempt, cause: error });
 }
 
+/** The same cause and advice under another kind. */
+export function asKind(kind: ErrorKind, error: unknown): DriverError {
+  const report = reportOf(error);
+  return new DriverError(kind, report.cause, { ...report, cause: error });
+}
+
 /** True for system call and TLS errors, such as a reset connection or an untrusted certificate. */
 function isConnectionFailure(error: unknown): boolean {
   const code = property(error, "code");
@@ -312,7 +318,7 @@ export function reasonOf(error: unknown): string {
 }
 
 /** The parts of {@link reasonOf}. */
-export function reportOf(error: unknown): FailureReport {
+function reportOf(error: unknown): FailureReport {
   if (error instanceof DriverError) return error.report;
   const request = property(error, "storeRequest");
   const [, endpoint] = / at (http\S+)$/.exec(String(request)) ?? [];

@@ -21,7 +21,7 @@ import {
   storeMetadata,
   successionMetadata,
 } from "../../contracts/metadata";
-import { mapTexts } from "./cause";
+import { mapTexts, mapReport } from "./cause";
 import type { Failure } from "./driver-call-error";
 import { readTransportStatus } from "./transport-status";
 import { withOutput } from "./hints";
@@ -104,8 +104,8 @@ async function sendOnce<Request, Reply>(
       rejection ??
       interpret(toFailure(log, error, Date.now() - started >= timeoutMilliseconds), method, contract);
     // Mask last, because masking could hide an error name.
-    const { report } = mapTexts({ reason: "", report: reportIn(error) }, (text) => log.secrets.apply(text));
-    failure = mapTexts<Failure>({ ...failure, report }, (given) => {
+
+    failure = mapTexts<Failure>({ ...failure, report: reportIn(log, error) }, (given) => {
       const text = withoutOwnSocket(given, endpoint);
       return output?.mask(text) ?? text;
     });
@@ -126,10 +126,10 @@ async function sendOnce<Request, Reply>(
   }
 }
 
-function reportIn(error: unknown): FailureReport | undefined {
-  return error instanceof StatusError
-    ? parseFailureReport(error.trailers?.get(failureMetadata)[0]?.toString())
-    : undefined;
+function reportIn(log: Logger, error: unknown): FailureReport | undefined {
+  if (!(error instanceof StatusError)) return undefined;
+  const report = parseFailureReport(error.trailers?.get(failureMetadata)[0]?.toString());
+  return report && mapReport(report, (text) => log.secrets.apply(text));
 }
 
 function metadataOf({

@@ -19,10 +19,13 @@ export function causeOf(failure: Explained): string {
 
 /** Changes every text that the driver has sent, for example to mask it. */
 export function mapTexts<Of extends Explained>(failure: Of, change: (text: string) => string): Of {
-  const mapped = ({ reason, cause, advice }: FailureReport) => ({
-    reason,
-    cause: change(cause),
-    advice: advice && change(advice),
-  });
-  return { ...failure, reason: change(failure.reason), report: failure.report && mapped(failure.report) };
+  const { reason, report } = failure;
+  return { ...failure, reason: change(reason), report: report && mapReport(report, change) };
+}
+
+export function mapReport(
+  { reason, cause, advice }: FailureReport,
+  change: (text: string) => string,
+): FailureReport {
+  return { reason, cause: change(cause), advice: advice && change(advice) };
 }

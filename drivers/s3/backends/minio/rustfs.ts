@@ -3,7 +3,7 @@ import { DriverError, type ErrorKind } from "../../../common/driver-error";
 import type { Backend } from "../../core/backend";
 import type { Accessors, OpenBucket, StoreSettings } from "../../core/settings/accessors";
 import { notifications } from "../../core/settings/notifications";
-import { reasonOf } from "../../core/store-error";
+import { reasonOf, asKind } from "../../core/store-error";
 import type { AdminApi } from "../admin-api";
 import type { BackendContext } from "../context";
 import { MinioApi } from "./api";
@@ -21,7 +21,7 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
     if (!(error instanceof Error)) return error;
     const [, byMessage] = KIND_BY_MESSAGE.find(([pattern]) => pattern.test(error.message)) ?? [];
     const kind = error.name === "NoSuchResource" ? "not-found" : byMessage;
-    return kind === undefined ? error : new DriverError(kind, reasonOf(error), { cause: error });
+    return kind === undefined ? error : asKind(kind, error);
   });
   const { roles: _roles, ...minio } = minioBackend(context, api, "RustFS");
   return {

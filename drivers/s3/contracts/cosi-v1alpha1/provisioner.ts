@@ -11,9 +11,8 @@ import type { Driver } from "../../core/driver";
 import type { RoleGrant } from "../../core/accounts";
 import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
-import { kindOf, reasonOf } from "../../core/store-error";
+import { kindOf, asKind } from "../../core/store-error";
 import { subjectOf, withoutServiceAccount } from "../../core/trust";
-import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
 import type { Calls } from "../../../common/calls/calls";
 import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
@@ -57,7 +56,7 @@ export function provisionerServer(driver: Driver, calls: Calls): ProvisionerServ
         } catch (error) {
           // COSI's sidecar v0.2.2 takes ALREADY_EXISTS for success, and crashes on the missing response.
           if (!driver.servesSidecar || kindOf(error) !== "already-exists") throw error;
-          throw new DriverError("failed-precondition", reasonOf(error), { cause: error });
+          throw asKind("failed-precondition", error);
         }
       },
     }),

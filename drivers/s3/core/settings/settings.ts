@@ -12,7 +12,7 @@ import { DriverError } from "../../../common/driver-error";
 import type { Backend } from "../backend";
 import type { Buckets } from "../buckets";
 import { requireSettled } from "../stale-reads";
-import { kindOf, reasonOf } from "../store-error";
+import { kindOf, asKind } from "../store-error";
 import { type Tags, TAG } from "../tags";
 import { type OpenBucket, fromWireSettings, toWireSettings } from "./accessors";
 import { applySettings, explained, read } from "./pipeline";
@@ -116,9 +116,7 @@ export class Settings {
         });
       } catch (error) {
         // The bucket exists, and NOT_FOUND would report it as deleted.
-        throw kindOf(error) === "not-found"
-          ? new DriverError("unavailable", reasonOf(error), { cause: error })
-          : error;
+        throw kindOf(error) === "not-found" ? asKind("unavailable", error) : error;
       }
     });
   }
