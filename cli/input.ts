@@ -3,6 +3,8 @@ import { stat } from "node:fs/promises";
 import { createGunzip, gunzipSync } from "node:zlib";
 import { errorText } from "../provider/util/error-text";
 import { isTooDeep, maxDepth } from "../provider/util/json-text";
+import { exceedsLimit, mebibyte } from "../provider/util/size-limits";
+import { decodeText } from "../provider/util/text-file";
 import { isRecord, tryParseJson } from "../provider/util/values";
 
 /** Input that cannot be read or exceeds a limit. */
@@ -12,8 +14,6 @@ export class InputError extends Error {}
 export const maxStackMiB = 500;
 /** Size limit of a kubectl listing. */
 export const maxListMiB = 64;
-
-const mebibyte = 1024 * 1024;
 
 /** The limits, for a command's help. */
 export function limitsText(maxMiB: number): string {
@@ -32,8 +32,7 @@ export async function readFileText(file: string, maxMiB: number): Promise<string
 }
 
 /**
- * Reads UTF-8, or UTF-16 with a byte order mark, which Windows PowerShell writes for `>`. The limit applies to
- * gzipped input both before and after decompression.
+ * Reads text. The limit applies to gzipped input both before and after decompression.
  *
  * @throws InputError as soon as the stream exceeds the limit.
  */
@@ -50,12 +49,10 @@ export async function readStreamText(
     chunks.push(chunk);
   }
   const bytes = await decompressed(Buffer.concat(chunks), source, maxMiB);
-  const mark = bytes.toString("hex", 0, 2);
-  const encoding = mark === "fffe" ? "utf-16le" : mark === "feff" ? "utf-16be" : "utf-8";
   try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    throw new InputError(`${source} is not valid ${encoding.toUpperCase()} text. Save it as UTF-8.`);
+    return decodeText(bytes);
+  } catch (error) {
+    throw new InputError(`${source} cannot be read: ${errorText(error)}.`);
   }
 }
 
@@ -111,7 +108,5 @@ export function tooDeep(source: string): InputError {
 }
 
 function tooLarge(source: string, maxMiB: number): InputError {
-  return new InputError(
-    `${source} exceeds the size limit of ${maxMiB} MiB. Check that it is the right file.`,
-  );
+  return new InputError(`${source} ${exceedsLimit(maxMiB)}. Check that it is the right file.`);
 }

@@ -13,17 +13,10 @@ export const listing = "kubectl get obc,ob,sc -A -o json";
  * @throws InputError
  */
 export function parseDocuments(source: string, text: string): unknown[] {
-  const plain = text.replace(/^\ufeff/, "");
-  if (plain.trim() === "") {
+  if (text.trim() === "") {
     throw new InputError(`${source} is empty. Check that ${listing} succeeds.`);
   }
-  // NUL cannot occur in JSON, but it is every other byte of UTF-16.
-  if (plain.includes("\0")) {
-    throw new InputError(
-      `${source} is in UTF-16. In Windows PowerShell, write it with ${listing} | Out-File -Encoding utf8 <file>`,
-    );
-  }
-  const documents = /^\s*[{[]/.test(plain) ? [parseJson(source, plain)] : parseYaml(source, plain);
+  const documents = /^\s*[{[]/.test(text) ? [parseJson(source, text)] : parseYaml(source, text);
   return documents.map(withoutNullFields);
 }
 
@@ -57,13 +50,13 @@ function parseYaml(source: string, text: string): unknown[] {
   return documents;
 }
 
-function parseJson(source: string, plain: string): unknown {
-  checkJsonDepth(plain, source);
+function parseJson(source: string, text: string): unknown {
+  checkJsonDepth(text, source);
   try {
-    return JSON.parse(plain);
+    return JSON.parse(text);
   } catch (error) {
     throw new InputError(
-      `${source} is not JSON${syntaxErrorDetail(errorText(error), plain.length)}. Write it again with ${listing}`,
+      `${source} is not JSON${syntaxErrorDetail(errorText(error), text.length)}. Write it again with ${listing}`,
     );
   }
 }

@@ -1,5 +1,5 @@
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
-import { depthProblem } from "../../provider/util/json-text";
+import { documentLimitProblem } from "../../provider/util/json-text";
 import { split } from "../../provider/util/select";
 import { isRecord, readRecord } from "../../provider/util/values";
 import { InputError } from "../input";
@@ -103,11 +103,11 @@ function withConfigOfClaim(step: PlannedStep, steps: readonly PlannedStep[]): Pl
  *
  * @param subject Such as `bucket photos`.
  * @param isOpened Its policy is already reported as anonymous access.
- * @throws InputError if a new policy or lifecycle document is nested too deeply.
+ * @throws InputError if a new policy or lifecycle document is too large or too deep.
  */
 export function parameterEffects(subject: string, step: PlannedStep, isOpened: boolean): Effect[] {
   for (const { key } of riskyParameters) {
-    const problem = depthProblem(textIn(step.after?.inputs["parameters"], key) ?? "");
+    const problem = documentLimitProblem(textIn(step.after?.inputs["parameters"], key) ?? "");
     if (problem !== undefined)
       throw new InputError(`parameters.${key} of ${step.name} ${problem}. Correct it in the program.`);
   }

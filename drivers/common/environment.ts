@@ -1,5 +1,5 @@
 import { X509Certificate } from "node:crypto";
-import { readFileSync } from "node:fs";
+import { readPemFile } from "../../provider/util/text-file";
 import { isDriverName } from "../../provider/contracts/driver-name";
 import { errorText } from "../../provider/util/error-text";
 
@@ -77,7 +77,7 @@ export function certificateAuthorities(env: Environment, variable: string): stri
     return undefined;
   }
   try {
-    const pem = readFileSync(file, "utf8");
+    const pem = readPemFile(file);
     new X509Certificate(pem);
     return pem;
   } catch (error) {

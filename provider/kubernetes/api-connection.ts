@@ -1,7 +1,9 @@
-import { readFile } from "node:fs/promises";
 import * as http from "node:http";
 import type * as https from "node:https";
 import { checkServerIdentity } from "node:tls";
+import { errorText } from "../util/error-text";
+import { sizeLimits } from "../util/size-limits";
+import { readPemFile, readTextFile } from "../util/text-file";
 import { pTimeout } from "../../gen/libraries";
 import type { KubeConfig } from "../../gen/kubeconfig";
 import { isRecord } from "../util/values";
@@ -62,7 +64,7 @@ export class ApiConnections {
     await this.#apply(config, options);
     Object.assign(options, trusting(options.ca));
     const { user, cluster, server } = this.#kubeconfig;
-    const token = (await bearerToken(user)) ?? issued?.token;
+    const token = bearerToken(user) ?? issued?.token;
     if (token !== undefined) options.headers["Authorization"] = `Bearer ${token}`;
     Object.assign(options.headers, impersonationHeaders(user));
     // The library's shared agent would close the connection after every request.
@@ -105,9 +107,9 @@ export class ApiConnections {
 
   async #prepare(): Promise<Prepared> {
     const { server, cluster, user } = this.#kubeconfig;
-    const authority = await pemOf(cluster, "certificate-authority");
-    const certificate = await pemOf(user, "client-certificate");
-    const key = await pemOf(user, "client-key");
+    const authority = pemOf(cluster, "certificate-authority");
+    const certificate = pemOf(user, "client-certificate");
+    const key = pemOf(user, "client-key");
     const proxy = textOf(cluster, "proxy-url") ?? environmentProxy(server);
     // As in client-go, a token takes precedence over a plugin.
     const hasOwnToken = textOf(user, "token") !== undefined || textOf(user, "tokenFile") !== undefined;
@@ -181,28 +183,28 @@ export class ApiConnections {
 }
 
 /** Reads `tokenFile` on every request, because service account tokens are rotated. */
-async function bearerToken(user: Kubeconfig["user"]): Promise<string | undefined> {
+function bearerToken(user: Kubeconfig["user"]): string | undefined {
   const file = textOf(user, "tokenFile");
   if (file === undefined) return textOf(user, "token");
-  const token = (await readCredentialFile(file, "tokenFile")).toString().trim();
+  const token = readCredentialFile(file, "tokenFile").trim();
   if (token === "") throw new CredentialsError(`the tokenFile ${file} of the kubeconfig is empty`);
   return token;
 }
 
 /** Returns a base64-encoded PEM. Inline data takes precedence over a file. */
-async function pemOf(entry: Kubeconfig["cluster"], key: string): Promise<string | undefined> {
+function pemOf(entry: Kubeconfig["cluster"], key: string): string | undefined {
   const data = textOf(entry, `${key}-data`);
   if (data !== undefined) return data;
   const file = textOf(entry, key);
-  return file === undefined ? undefined : (await readCredentialFile(file, key)).toString("base64");
+  return file === undefined ? undefined : base64(readCredentialFile(file, key));
 }
 
-async function readCredentialFile(file: string, key: string): Promise<Buffer> {
+function readCredentialFile(file: string, key: string): string {
   try {
-    return await readFile(file);
+    return key === "tokenFile" ? readTextFile(file, sizeLimits.kubeconfig) : readPemFile(file);
   } catch (error) {
     throw new CredentialsError(
-      `the ${key} ${file} of the kubeconfig cannot be read (${errorCode(error) ?? "unknown error"})`,
+      `the ${key} ${file} of the kubeconfig cannot be read (${errorCode(error) ?? errorText(error)})`,
     );
   }
 }

@@ -1,4 +1,5 @@
 import * as path from "node:path";
+import { sizeLimits, sizeProblem } from "../util/size-limits";
 import { isRecord } from "../util/values";
 import { CredentialsError } from "./kubernetes-error";
 
@@ -22,6 +23,8 @@ export interface KubeconfigContent {
  * @param folder Base of relative paths. Defaults to the working directory.
  */
 export async function parseKubeconfig(text: string, folder?: string): Promise<KubeconfigContent> {
+  const problem = sizeProblem(text, sizeLimits.kubeconfig);
+  if (problem !== undefined) throw new Error(`it ${problem}`);
   const content = text.trim() === "" ? {} : ((await parseYaml(text)) ?? {});
   if (!isRecord(content)) throw new Error("it is not valid: it has no clusters, users and contexts");
   return {

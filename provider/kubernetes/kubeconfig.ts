@@ -12,6 +12,8 @@ import {
 } from "./kubeconfig-content";
 import * as net from "node:net";
 import { CosiError } from "../util/errors";
+import { sizeLimits } from "../util/size-limits";
+import { readTextFile } from "../util/text-file";
 import { nonEmpty } from "../util/values";
 import type { KubernetesTarget } from "./target";
 
@@ -133,16 +135,11 @@ async function readFiles(
 ): Promise<KubeconfigContent | undefined> {
   const contents: KubeconfigContent[] = [];
   for (const file of files) {
-    let text: string;
     try {
-      text = decode(await readFile(file));
-    } catch (error) {
-      if (presence === "optional" && errorCode(error) === "ENOENT") continue;
-      throw error;
-    }
-    try {
+      const text = readTextFile(file, sizeLimits.kubeconfig);
       contents.push(await parseKubeconfig(text, path.dirname(path.resolve(file))));
     } catch (error) {
+      if (presence === "optional" && errorCode(error) === "ENOENT") continue;
       if (files.length === 1 || !(error instanceof Error)) throw error;
       throw new Error(`${file}: ${error.message}`, { cause: error });
     }
@@ -150,12 +147,6 @@ async function readFiles(
   const merged = mergeKubeconfigs(contents);
   const isEmpty = merged.currentContext === undefined && merged.contexts.size === 0;
   return presence === "optional" && isEmpty ? undefined : merged;
-}
-
-/** Windows PowerShell writes UTF-16, which kubectl recognizes by its byte order mark. */
-function decode(bytes: Buffer): string {
-  const mark = bytes.toString("hex", 0, 2);
-  return new TextDecoder({ fffe: "utf-16le", feff: "utf-16be" }[mark] ?? "utf-8").decode(bytes);
 }
 
 /** Like kubectl, validates only the selected context. */

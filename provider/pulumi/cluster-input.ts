@@ -2,6 +2,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ProgramError } from "./program-error";
 import { withCode } from "../util/errors";
+import { sizeLimits, sizeProblem } from "../util/size-limits";
 import { canonical } from "../util/values";
 import { derive } from "./derive";
 import { describeType, isMap, isUnresolved } from "./inputs/value-kinds";
@@ -46,10 +47,17 @@ function holdsOutput(input: unknown): input is object {
 /** @throws RunError for a value that is not understood. It must not count as unset, which selects the shell's cluster. */
 export function settingText(key: string, value: unknown, prefix: string): string | undefined {
   // A JavaScript program can pass `null`, which the providers treat like `undefined`.
-  if (typeof value === "string" || value === undefined || value === null) return value as string | undefined;
-  if (key === "kubeconfig" && isMap(value)) return canonical(value);
-  const expected = key === "kubeconfig" ? "a string or an object" : "a string";
-  throw new ProgramError(
-    withCode("InvalidArgument", `${prefix}${key} must be ${expected}, not ${describeType(value)}.`),
-  );
+  if (value === undefined || value === null) return value as undefined;
+  const text = key === "kubeconfig" && isMap(value) ? canonical(value) : value;
+  const invalid = (problem: string) =>
+    new ProgramError(withCode("InvalidArgument", `${prefix}${key} ${problem}.`));
+  if (typeof text !== "string") {
+    throw invalid(
+      `must be ${key === "kubeconfig" ? "a string or an object" : "a string"}, not ${describeType(value)}`,
+    );
+  }
+  // A provider would see it too late: the program first copies it into every resource.
+  const problem = sizeProblem(text, sizeLimits.kubeconfig);
+  if (problem !== undefined) throw invalid(`${problem}. Check that it is the right value`);
+  return text;
 }

@@ -1,4 +1,5 @@
 // Checks of JSON text for the properties that `JSON.parse` hides or does not limit.
+import { sizeLimits, sizeProblem } from "./size-limits";
 import { isRecord, tryParseJson } from "./values";
 
 /** The nesting limit of objects and arrays. Recursive code can overflow the stack on deeper input. */
@@ -8,9 +9,16 @@ export function isTooDeep(json: string): boolean {
   return measure(json).depth > maxDepth;
 }
 
-/** Completes a sentence about a text that is nested too deeply. Returns `undefined` for any other text. */
-export function depthProblem(json: string): string | undefined {
-  return isTooDeep(json) ? `exceeds the nesting limit of ${maxDepth} levels` : undefined;
+/** Completes a sentence about a policy or lifecycle document that is too large or too deep to parse. */
+export function documentLimitProblem(json: string): string | undefined {
+  return (
+    sizeProblem(json, sizeLimits.document) ??
+    (isTooDeep(json) ? `exceeds the nesting limit of ${maxDepth} levels` : undefined)
+  );
+}
+
+export function isWithinDocumentLimits(json: string): boolean {
+  return documentLimitProblem(json) === undefined;
 }
 
 /**

@@ -1,7 +1,7 @@
 // The only reader of what lifecycle rules delete, for the providers, the drivers, `review` and the policy pack. Rook
 // ignores the case of a document's keys, so code that reads the JSON itself can overlook a filter or an expiry.
 // Source: Amazon S3 API, PutBucketLifecycleConfiguration.
-import { hasRepeatedKey, isTooDeep } from "../../util/json-text";
+import { hasRepeatedKey, isWithinDocumentLimits } from "../../util/json-text";
 import {
   canonical,
   isRecord,
@@ -119,7 +119,7 @@ export interface LifecycleDocument {
 /** Reads the JSON of the S3 API, as in the parameter `bucketLifecycle`. An empty text has no rules. */
 export function readLifecycleDocument(text: string): LifecycleDocument {
   if (text === "") return { rules: [], isAmbiguous: false };
-  const document = isTooDeep(text) ? undefined : tryParseRecord(text);
+  const document = isWithinDocumentLimits(text) ? tryParseRecord(text) : undefined;
   const [{ Rules: list }, others] = membersOf(document, ["Rules"]);
   const rules = readList(list).map(readRule);
   const ambiguous = (readable: readonly ExpiryRule[], source: string): LifecycleDocument => ({

@@ -1,6 +1,6 @@
 // The only reader of S3 policies, for buckets and for accounts. Some stores ignore the case of a policy's keys, so
 // code that reads the JSON itself can overlook a statement that the store enforces.
-import { isTooDeep, parseStrictJson } from "../../util/json-text";
+import { isWithinDocumentLimits, parseStrictJson } from "../../util/json-text";
 import { isRecord, toList, tryParseRecord } from "../../util/values";
 
 /** Source: IAM, JSON policy elements. */
@@ -24,7 +24,7 @@ export type PolicyStatement = Readonly<Partial<Record<(typeof statementKeys)[num
 /**
  * Why a store may read a policy differently than this reader does.
  *
- * - `malformed`: it is not a JSON object of statements, or is nested too deeply. Statements may be missing.
+ * - `malformed`: it is not a JSON object of statements, or is too large or too deep. Statements may be missing.
  * - `ambiguous`: it has a duplicate or unknown key, or `null` for its statements.
  * - `unknown-effect`: the effect of a statement is neither `Allow` nor `Deny`.
  */
@@ -42,7 +42,7 @@ export interface Policy {
 export function readPolicy(policy: unknown): Policy {
   if (policy === undefined || policy === "") return { statements: [] };
   const text = typeof policy === "string" ? policy : JSON.stringify(policy);
-  const parsed = isTooDeep(text) ? undefined : tryParseRecord(text);
+  const parsed = isWithinDocumentLimits(text) ? tryParseRecord(text) : undefined;
   if (parsed === undefined) return { statements: [], problem: "malformed" };
 
   const document = respelled(parsed, documentKeys);

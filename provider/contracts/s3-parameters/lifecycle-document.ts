@@ -1,4 +1,5 @@
 import type { LifecycleRule } from "@aws-sdk/client-s3";
+import { documentLimitProblem } from "../../util/json-text";
 import { quote, shorten } from "../../util/quote";
 import { isRecord, tryParseJson } from "../../util/values";
 
@@ -56,6 +57,8 @@ function namesIn(shape: Shape): string[] {
  * objects.
  */
 export function readLifecycle(text: string): ParsedLifecycle {
+  const beyondLimit = documentLimitProblem(text);
+  if (beyondLimit !== undefined) return { problem: beyondLimit };
   const document = tryParseJson(text);
   if (!isRecord(document)) return { problem: "is not a JSON object" };
   const { Rules: rules, ...others } = document;

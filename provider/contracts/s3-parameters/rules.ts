@@ -1,4 +1,4 @@
-import { depthProblem } from "../../util/json-text";
+import { documentLimitProblem } from "../../util/json-text";
 import { quote } from "../../util/quote";
 import { isRecord, tryParseJson } from "../../util/values";
 import { forEveryRight, rightDefinitions } from "../extension/key-rights";
@@ -14,10 +14,12 @@ const orEmpty =
   (value) =>
     value === "" ? undefined : problem(value);
 
-const policy = orEmpty((value) =>
-  !isRecord(tryParseJson(value))
-    ? "is not a JSON object: use a policy document, or leave it empty"
-    : depthProblem(value),
+const policy = orEmpty(
+  (value) =>
+    documentLimitProblem(value) ??
+    (isRecord(tryParseJson(value))
+      ? undefined
+      : "is not a JSON object: use a policy document, or leave it empty"),
 );
 
 const lifecycle = orEmpty((value) => readLifecycle(value).problem);

@@ -1,5 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import { errorText } from "../../util/error-text";
+import { sizeLimits, sizeProblem } from "../../util/size-limits";
 
 /** The end of a PEM label. `PRIVATE KEY` also matches `EC PRIVATE KEY`. */
 export type PemContent = "CERTIFICATE" | "PRIVATE KEY";
@@ -14,6 +15,8 @@ export function hasPem(text: string, content: PemContent): boolean {
  * certificates.
  */
 export function pemProblem(text: string, content: PemContent): string | undefined {
+  const tooLarge = sizeProblem(text, sizeLimits.pem);
+  if (tooLarge !== undefined) return tooLarge;
   if (text.trim() === "") return `is empty, but must contain a PEM ${content}`;
   if (!hasPem(text, content)) return `is not PEM text with a ${content}`;
   const blocks = text.match(blockPattern(content)) ?? [];

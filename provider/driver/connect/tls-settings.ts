@@ -1,6 +1,6 @@
-import * as fs from "node:fs";
 import * as tls from "node:tls";
 import { status } from "@grpc/grpc-js";
+import { readPemFile } from "../../util/text-file";
 import { errorText } from "../../util/error-text";
 import { isUnknown } from "../../util/values";
 import { ConnectFailure } from "./connect-failure";
@@ -89,7 +89,7 @@ function read(settings: TlsSettings, kind: (typeof kinds)[number]): string | und
 
 function readFile(file: string, input: string): string {
   try {
-    return fs.readFileSync(file, "utf8");
+    return readPemFile(file);
   } catch (error) {
     throw unusable(`${input} cannot be read: ${errorText(error)}`);
   }

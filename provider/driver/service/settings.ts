@@ -60,9 +60,10 @@ export const caBundleFormat: Format = [
 ];
 
 function isBundle(pem: string): boolean {
+  if (pem.length > maxBundleLength) return false;
   try {
     new X509Certificate(pem);
-    return pem.length <= maxBundleLength && !pem.includes("PRIVATE KEY");
+    return !pem.includes("PRIVATE KEY");
   } catch {
     return false;
   }

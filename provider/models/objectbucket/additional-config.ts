@@ -1,4 +1,4 @@
-import { depthProblem, isTooDeep } from "../../util/json-text";
+import { documentLimitProblem, isWithinDocumentLimits } from "../../util/json-text";
 import { billionthsOf } from "../../util/quantity";
 import { canonical, isRecord, isUnknown, mapValues, tryParseJson } from "../../util/values";
 import { objectStoreOf } from "./class-parameters";
@@ -22,11 +22,11 @@ const quantity: KnownKey = {
 
 const document = (problem: (text: string) => string | undefined, example: string): KnownKey => ({
   problem: (text) => {
-    const found = depthProblem(text) ?? problem(text);
+    const found = problem(text);
     return found === undefined ? undefined : `${found}. Example: ${example}`;
   },
   normalize: (text) => {
-    const parsed = isTooDeep(text) ? undefined : parseDocument(text);
+    const parsed = isWithinDocumentLimits(text) ? parseDocument(text) : undefined;
     return parsed === undefined ? undefined : normalizeDocument(parsed);
   },
 });
@@ -157,11 +157,15 @@ function parseDocument(text: string): Record<string, unknown> | undefined {
 }
 
 /** The store validates the policy's content. */
-export function policyProblem(text: string): string | undefined {
-  return parseDocument(text) === undefined ? "is not a JSON object" : undefined;
+function policyProblem(text: string): string | undefined {
+  return (
+    documentLimitProblem(text) ?? (parseDocument(text) === undefined ? "is not a JSON object" : undefined)
+  );
 }
 
 function lifecycleProblem(text: string): string | undefined {
+  const beyondLimit = documentLimitProblem(text);
+  if (beyondLimit !== undefined) return beyondLimit;
   const document = parseDocument(text);
   if (document === undefined) return "is not a JSON object";
   const rules = document["Rules"];

@@ -584,7 +584,6 @@ describe("pulumi-cosi import-claims", () => {
   const whole = listOf([obcOf(rookClaim)]);
   const unreadable: readonly [string, string, RegExp][] = [
     ["nothing", " \n", /the input is empty.* kubectl get/],
-    ["UTF-16", Buffer.from(`\ufeff${whole}`, "utf16le").toString("utf8"), /UTF-16.*Out-File -Encoding utf8/],
     ["a list that is cut off", whole.slice(0, 200), /not JSON.*truncated after 200 .*kubectl get/],
     [
       "two lists in a row",

@@ -1,5 +1,5 @@
-import { readFile } from "node:fs/promises";
 import type { S3ServiceException as S3Error } from "@aws-sdk/client-s3";
+import { readPemFile } from "../../../util/text-file";
 import { fieldAt } from "../../../kubernetes/fields";
 import { errorText } from "../../../util/error-text";
 import { environmentProxy } from "../../../util/proxy-environment";
@@ -53,7 +53,7 @@ export async function probeBucket(target: ProbeTarget, timeout = timeoutMillisec
   let client: InstanceType<typeof S3Client> | undefined;
   try {
     // Only the agent's timeout closes a tunnel that a proxy never opens, which would keep the process running.
-    const agent = { ...(await agentOptions(target)), timeout };
+    const agent = { ...agentOptions(target), timeout };
     client = new S3Client({
       endpoint,
       region,
@@ -117,8 +117,8 @@ function causeOf(error: S3Error): ProbeResult["cause"] {
   return status === 403 && code === "AccessDenied" && hasExpiredInGarage ? "expired" : undefined;
 }
 
-async function agentOptions({ endpoint, socketPath, caBundle, caFile }: ProbeTarget): Promise<object> {
-  const ca = caFile === undefined ? caBundle : await readFile(caFile, "utf8");
+function agentOptions({ endpoint, socketPath, caBundle, caFile }: ProbeTarget): object {
+  const ca = caFile === undefined ? caBundle : readPemFile(caFile);
   if (socketPath !== undefined) return { ...trusting(ca), socketPath };
   const proxy = environmentProxy(endpoint);
   // Node's own error would quote the URL, which can contain a password.

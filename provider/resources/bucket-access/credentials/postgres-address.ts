@@ -1,6 +1,6 @@
 // Keeps the address, the TLS mode and the CA in a login's credentials equal to those of its Driver (DATA-014).
 // Repeating the grant would also return them, but would change the password.
-import { readFileSync } from "node:fs";
+import { readPemFile } from "../../../util/text-file";
 import {
   certificatesIn,
   loginVariables,
@@ -195,7 +195,7 @@ function declaredVariable({ environment }: DriverSettings, name: string): string
 /** Returns `undefined` for an unreadable file, which the driver reports when it starts. */
 function readCertificates(file: string | undefined): string | undefined {
   try {
-    return file === undefined ? undefined : certificatesIn(readFileSync(file, "utf8"));
+    return file === undefined ? undefined : certificatesIn(readPemFile(file));
   } catch {
     return undefined;
   }

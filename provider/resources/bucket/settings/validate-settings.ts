@@ -3,6 +3,7 @@ import { bytesOf } from "../../../contracts/extension/convert";
 import { isReservedTag } from "../../../contracts/extension/fields";
 import type { Settings } from "../../../contracts/extension/settings";
 import type { CheckFailures } from "../../../pulumi/check-failures";
+import { documentLimitProblem } from "../../../util/json-text";
 import { isUnknown } from "../../../util/values";
 
 const maxInt32 = 2 ** 31 - 1;
@@ -37,10 +38,16 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
   const oneOf = (path: string, value: string | undefined, ...allowed: string[]) => {
     expect(path, value, (text) => allowed.includes(text), `be one of ${allowed.join(", ")}`);
   };
+  const exceedsLimits = (path: string, document: string) => {
+    const problem = documentLimitProblem(document);
+    failures.validate(`settings.${path}`, problem, (known) => `${known}. Shorten it.`);
+    return problem !== undefined;
+  };
   const { lifecycleRules, corsRules, quota, tags, policy, objectLock, encryption, versioning } = settings;
 
   const validators: Record<Exclude<keyof Settings, Switch>, () => void> = {
     lifecycleRules() {
+      if (exceedsLimits("lifecycleRules", JSON.stringify(lifecycleRules ?? []))) return;
       const ids = new Set<string>();
       for (const [path, rule] of knownItems("lifecycleRules", lifecycleRules)) {
         expect(
@@ -138,6 +145,7 @@ export function validateSettings(failures: CheckFailures, settings: Settings): v
       expect("tags", tags, (all) => Object.keys(all).length <= 45, "have at most 45 entries");
     },
     policy() {
+      if (exceedsLimits("policy", policy ?? "")) return;
       expect(
         "policy",
         policy,
