@@ -97,8 +97,6 @@ const cuts: Readonly<Record<string, AnomalousResponse>> = {
   "a message above 4 MiB": () => ({ ...more, body: frame(Buffer.alloc(4 * 1024 * 1024 + 1, 0x41)) }),
 };
 
-export const anomalyNames = [...Object.keys(oddAnswers), ...Object.keys(cuts)];
-
 export function anomalousResponse(name: string): AnomalousResponse {
   const answer = oddAnswers[name] ?? cuts[name];
   if (answer === undefined) throw new Error(`there is no odd answer ${name}`);
