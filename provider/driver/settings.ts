@@ -68,11 +68,6 @@ export function commandOf({
   return s3 === undefined ? command : ["cosi-driver-s3"];
 }
 
-/** Releases up to 0.5.0 would not keep these settings secret, and would connect without the CA of a Secret. */
-export function hasNewerSettings({ s3, postgres }: Pick<DriverLocation, "s3" | "postgres">): boolean {
-  return Boolean((s3 ?? postgres)?.caFromSecret ?? postgres?.clientKey);
-}
-
 export function defaultContract({ postgres }: { readonly postgres?: unknown }): ContractName {
   return (postgres ?? null) === null ? "cosi.v1alpha1" : "deployment.v1alpha1";
 }

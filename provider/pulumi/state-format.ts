@@ -1,44 +1,22 @@
-import { holdsSecret, isRecord, plain, readList, readRecord } from "../util/values";
+import { holdsSecret, isRecord, plain } from "../util/values";
 import { CosiError } from "../util/errors";
 
-/** The `schemaVersion` of a resource that every release can manage. */
-export const stateFormat = 1;
+/** The `schemaVersion` that a create or an update stores, and the highest that this release reads. */
+export const stateFormat = 2;
 
-/** The highest `schemaVersion` that this release reads. Releases up to 0.5.0 reject it. */
-export const newestStateFormat = 2;
-
-/**
- * The `schemaVersion` that a create or an update stores. Only the resources that need it get the newest one, so that
- * other stacks can return to an older release.
- *
- * @param needsNewRelease An older release would do harm if it updated or deleted the resource.
- */
-export function stateFormatFor(needsNewRelease: boolean): number {
-  return needsNewRelease ? newestStateFormat : stateFormat;
-}
-
-/** Older releases would revoke an untracked waiting key like any other, although it may be the one in use. */
-export function withFormatOfKeys<Outputs extends object>(outputs: Outputs): Outputs {
-  const keys = readList(readRecord(outputs)["retiredAccounts"]);
-  const hasUntracked = keys.some((key) => readRecord(key)["untracked"] !== undefined);
-  return hasUntracked ? { ...outputs, schemaVersion: newestStateFormat } : outputs;
-}
-
-/** A refresh keeps the stored `schemaVersion`, unless it lists a key that an older release would misread. */
+/** A refresh keeps the stored `schemaVersion`. */
 export function withStoredFormat<Outputs extends object>(outputs: Outputs, stored: object = {}): Outputs {
-  return withFormatOfKeys(
-    "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs,
-  );
+  return "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs;
 }
 
 /** Returns the state unchanged, or rejects it if a newer release wrote it. */
 export function requireKnownFormat<Properties extends object>(properties: Properties): Properties {
   const format: unknown = "schemaVersion" in properties ? properties.schemaVersion : undefined;
-  if (typeof format !== "number" || format <= newestStateFormat) return properties;
+  if (typeof format !== "number" || format <= stateFormat) return properties;
   throw new CosiError(
     "UnsupportedState",
     `The state was written by a newer version of pulumi-cosi (schemaVersion ${format}; this version supports ` +
-      `${newestStateFormat}). Install the version that last updated the stack.`,
+      `${stateFormat}). Install the version that last updated the stack.`,
   );
 }
 

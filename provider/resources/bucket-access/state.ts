@@ -16,9 +16,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { canonical, containsUnknown, secretOutput, digest } from "../../util/values";
 import { select } from "../../util/select";
-import { stateFormatFor } from "../../pulumi/state-format";
-import { isBundledPostgresDriver } from "../deployment/identity";
-import { hasNewerSettings } from "../../driver/settings";
+import { stateFormat } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { StoredNotes } from "../../keys/key-notes";
 import type { WaitingKey } from "../../keys/waiting-key";
@@ -253,7 +251,7 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
     drift: null,
     // Older releases do not know the newer Driver settings, and could neither rotate nor revoke a login with the mode
     // `connect`. The higher version makes them reject this state.
-    schemaVersion: stateFormatFor(hasNewerSettings(inputs.driver) || isConnectOnly(inputs)),
+    schemaVersion: stateFormat,
   };
 }
 
@@ -292,8 +290,4 @@ export function failedAccess(
 ): FailedResourceError {
   const outputs = outputsOf(inputs, account ?? { accountId: null, granted: null });
   return new FailedResourceError(message, inputs.name, { ...outputs }, { cause });
-}
-
-function isConnectOnly({ driver, parameters }: CheckedInputs): boolean {
-  return isBundledPostgresDriver(driver) && parameters?.["mode"] === "connect";
 }

@@ -8,8 +8,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { maskSettings } from "./settings/secret-settings";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { containsUnknown, digest } from "../../util/values";
-import { stateFormatFor } from "../../pulumi/state-format";
-import { hasNewerSettings } from "../../driver/settings";
+import { stateFormat } from "../../pulumi/state-format";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { RevokeNotFound } from "../../keys/not-found";
@@ -250,7 +249,7 @@ export function outputsOf(inputs: CheckedInputs, created: CreateOutcome): Bucket
     ...accountOutputs(inputs, created),
     drift: null,
     lostClaim: null,
-    schemaVersion: stateFormatFor(hasNewerSettings(inputs.driver)),
+    schemaVersion: stateFormat,
   };
 }
 

@@ -1,12 +1,7 @@
-import {
-  clusterOf,
-  connectionSettingsOf,
-  hasNewerSettings,
-  type ConnectionSettings,
-} from "../../driver/settings";
+import { clusterOf, connectionSettingsOf, type ConnectionSettings } from "../../driver/settings";
 import type { DriverReference } from "../../driver/reference";
 import { secretSettings } from "./secret-settings";
-import { stateFormatFor } from "../../pulumi/state-format";
+import { stateFormat } from "../../pulumi/state-format";
 
 export interface DriverInputs extends ConnectionSettings {
   driverName?: string;
@@ -42,6 +37,6 @@ export function outputsOf(inputs: DriverInputs, driverName: string, seed: string
     driverName,
     demandedDriverName: inputs.driverName ?? null,
     seed,
-    schemaVersion: stateFormatFor(hasNewerSettings(inputs)),
+    schemaVersion: stateFormat,
   });
 }

@@ -25,7 +25,7 @@ import { diffResult } from "../../kubernetes/recorded";
 import { settingsOf, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProviderWithSteps, partialFailure } from "../../lifecycle/object-provider";
-import { stateFormatFor } from "../../pulumi/state-format";
+import { stateFormat } from "../../pulumi/state-format";
 import type { AccessRecord } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
@@ -350,8 +350,6 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
     clusterUid,
     uid,
     drift,
-    // Older releases would harm a shared Secret: 0.4.0 would delete it, and 0.5.0 would overwrite the values of others.
-    // The higher version makes them reject this state.
-    schemaVersion: stateFormatFor(outputs.adopted === true || outputs.adoptSecret === true),
+    schemaVersion: stateFormat,
   };
 }

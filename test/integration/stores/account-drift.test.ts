@@ -278,12 +278,8 @@ for (const name of STORE_NAMES) {
       await assertWorks(first);
       await stack.refresh();
       assertCode(stack.warnings.join(), "UntrackedKey", first.accountId, "earlier key");
-      // Release 0.5.0 would revoke a listed key without the checks of an untracked one.
-      assert.equal(stack.outputs["schemaVersion"], 2);
       await stack.up({ rotation: { trigger: 1, overlapHours: 1 } });
-      assert.equal(stack.outputs["schemaVersion"], 2);
       await stack.up({ rotation: { trigger: 1, overlapHours: 0 } });
-      assert.equal(stack.outputs["schemaVersion"], 1);
       await assertDenied(first);
       await assertHealthy(stack);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { hosted } from "../../../provider/pulumi/hosted";
-import { newestStateFormat, stateFormatFor } from "../../../provider/pulumi/state-format";
+import { stateFormat } from "../../../provider/pulumi/state-format";
 import { ctx } from "../../support/run";
 
 describe("hosted", () => {
@@ -28,8 +28,8 @@ describe("hosted", () => {
   });
 
   it("rejects state from a newer version before using it", async () => {
-    const newer = { schemaVersion: newestStateFormat + 1 };
-    const hidden = { __recorded: `{'schemaVersion':${newestStateFormat + 1}}`, __provider: "p" };
+    const newer = { schemaVersion: stateFormat + 1 };
+    const hidden = { __recorded: `{'schemaVersion':${stateFormat + 1}}`, __provider: "p" };
     const refused = /\[UnsupportedState\] .*schemaVersion 3/;
     for (const state of [newer, hidden]) {
       await assert.rejects(async () => provider.diff("x", state, {}), refused);
@@ -37,17 +37,17 @@ describe("hosted", () => {
       await assert.rejects(async () => provider.update("x", state, {}), refused);
       await assert.rejects(async () => provider.delete("x", state), refused);
     }
-    await provider.update("x", { schemaVersion: newestStateFormat }, {});
+    await provider.update("x", { schemaVersion: stateFormat }, {});
   });
 
   it("changes the schemaVersion in a write, and never in a refresh", async () => {
-    const outs = { schemaVersion: stateFormatFor(true) };
+    const outs = { schemaVersion: stateFormat };
     const raising = hosted<object, object>(ctx, {
       ...provider,
       read: (id) => Promise.resolve({ id, props: outs }),
       update: () => Promise.resolve({ outs }),
     });
-    const stored = { schemaVersion: stateFormatFor(false) };
+    const stored = { schemaVersion: 1 };
     assert.deepEqual((await raising.read("x", stored)).props, { schemaVersion: 1 });
     assert.deepEqual((await raising.update("x", stored, {})).outs, { schemaVersion: 2 });
   });

@@ -14,7 +14,6 @@ import {
 } from "../../../keys/waiting-list";
 import { withProperties } from "../../../pulumi/failed";
 import { maskParameters } from "../../../pulumi/secret-input";
-import { withFormatOfKeys } from "../../../pulumi/state-format";
 import { firstAccountOf } from "../../../run/resource-id";
 import type { RunContext } from "../../../run/context";
 import { CosiError } from "../../../util/errors";
@@ -260,11 +259,11 @@ function withList<Outputs extends object>(
   const outputs = { ...given, ...notesOutput(notes) };
   if (waitingKeys.length === 0) return outputs;
   const parts = waitingKeys.map(({ terms, ...key }) => ({ key, terms }));
-  return withFormatOfKeys({
+  return {
     ...outputs,
     retiredAccounts: parts.map(({ key }) => key),
     __waitingTerms: secretOutput(Object.fromEntries(parts.map(({ key, terms }) => [key.name, terms]))),
-  });
+  };
 }
 
 /**

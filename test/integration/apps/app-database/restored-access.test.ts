@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { decodeState } from "../../../../provider/pulumi/state-properties";
 import { queryAs } from "../../../support/drivers/postgres-query";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
 import { readerSequences, runReaderSequence } from "../../../support/sequences/databases/reader-sequence";
@@ -63,11 +62,6 @@ describe("a reader with a row policy that is removed and restored, on PostgreSQL
     await queryAs(await stack.secret(), "DROP POLICY one ON t");
     await up(access("exporter", { accessMode: "connect" }));
     await assert.rejects(observe(), /permission denied/);
-    const newer = (await stack.state()).filter(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2);
-    assert.deepEqual(
-      newer.map(({ urn }) => urn.split(":").slice(-3).join(":")),
-      ["DeploymentAccess::exporter"],
-    );
   });
 
   describe("in generated sequences", () => {

@@ -8,7 +8,6 @@ import { postgresDriverName } from "../../../../provider/contracts/driver-name";
 import { serviceKind } from "../../../../provider/driver/service/endpoints";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { decodeState } from "../../../../provider/pulumi/state-properties";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
 import { environmentOf } from "../../../../tools/local/postgres-access";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
@@ -299,7 +298,6 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       const { login } = await secret();
       await importOlder();
       assertCode(await run(driver(), { command: "refresh" }), "UntrackedKey", login.user, "later key");
-      assert.ok((await stack.state()).some(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2));
       await importOlder();
       await destroy();
     });
@@ -376,7 +374,6 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
       assert.doesNotMatch(output, /postgres.password/);
     }
     await run({ postgres: { ...postgres, clientCertificate: cert, clientKey: key } });
-    assert.ok((await stack.state()).some(({ outputs }) => decodeState(outputs)["schemaVersion"] === 2));
     await cluster.client.create(secretKind, { metadata, stringData: { "tls.crt": cert, "tls.key": key } });
     const credentialsFromSecret = { ...metadata, kubeconfig: cluster.target.kubeconfig };
     await run({ postgres: { ...postgres, credentialsFromSecret } }, { trigger: 2 });

@@ -61,7 +61,7 @@ describe("the Secret of an AppBucket", function () {
   it("is created again after a kill, updated in place and deleted", async () => {
     const first = await created();
     const outputs = await created();
-    assert.deepEqual([outputs["uid"], outputs["schemaVersion"]], [first["uid"], 1]);
+    assert.deepEqual([outputs["uid"], outputs["schemaVersion"]], [first["uid"], 2]);
     assert.equal((await secret.diff(outputs, inputs)).changes, false);
     const updated = await secret.update(outputs, { ...inputs, data: { OTHER: "second-value" } });
     assert.deepEqual([updated["uid"], await liveData()], [first["uid"], { OTHER: "second-value" }]);

@@ -251,7 +251,7 @@ forEachContract("BucketAccess", (contract) => {
               expiry: null,
             }),
         drift: null,
-        schemaVersion: 1,
+        schemaVersion: 2,
       };
       for (const [key, value] of Object.entries(expected)) assert.deepEqual(outputs[key], value, key);
       for (const [key, value] of Object.entries((await access.check({}, news)).inputs)) {
