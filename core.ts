@@ -46,7 +46,7 @@ export type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./provider/resou
 export type { DriverPodArgs } from "./provider/resources/driver/driver-pod";
 export type { DriverTls } from "./provider/resources/driver/driver-tls";
 export type { S3StoreArgs } from "./provider/resources/driver/s3-store";
-export type { S3Backend } from "./provider/driver/s3-settings";
+export type { S3Backend } from "./provider/contracts/s3-backends";
 export type {
   BucketSettings,
   LifecycleRule,

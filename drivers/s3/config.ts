@@ -1,4 +1,5 @@
 import { dirname, resolve } from "node:path";
+import { s3Backends, type S3Backend } from "../../provider/contracts/s3-backends";
 import { bundledDriverName } from "../../provider/contracts/driver-name";
 import {
   type OidcSettings,
@@ -20,12 +21,10 @@ import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
 import { amazonS3Url, isAtAmazon } from "./aws-partition";
 
-const BACKENDS = ["iam", "minio", "garage", "ceph", "s3"] as const;
-
 /** Selects and configures the API that manages the store's users. */
 export interface BackendConfig {
   /** @default detected */
-  readonly backend?: (typeof BACKENDS)[number] | undefined;
+  readonly backend?: S3Backend | undefined;
   /** URL of the admin API. @default the S3 endpoint */
   readonly adminEndpoint?: string | undefined;
   /** Garage's admin token. */
@@ -188,7 +187,7 @@ function readBackendConfig(env: Environment): BackendConfig {
   let config: BackendConfig = {
     ...(optional(env, "S3_DRIVER_BACKEND") === undefined
       ? {}
-      : { backend: choice(env, "S3_DRIVER_BACKEND", BACKENDS, "iam") }),
+      : { backend: choice(env, "S3_DRIVER_BACKEND", s3Backends, "iam") }),
     ...(adminEndpoint === undefined ? {} : { adminEndpoint }),
   };
   for (const [variable, backend, field, form, description] of BACKEND_VARIABLES) {

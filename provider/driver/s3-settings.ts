@@ -14,9 +14,6 @@ import {
   type ServiceSettings,
 } from "./service/settings";
 
-/** The admin API through which `cosi-driver-s3` manages accounts. `s3` is none: it manages only buckets. */
-export type S3Backend = "iam" | "minio" | "garage" | "ceph" | "s3";
-
 /** The variable of `cosi-driver-s3` for each setting. */
 export const s3Variables = {
   backend: "S3_DRIVER_BACKEND",

@@ -1,5 +1,6 @@
 import type { S3Client } from "@aws-sdk/client-s3";
 import type { Capability } from "../../../provider/contracts/extension/fields";
+import type { SettingField } from "../../../provider/contracts/extension/setting-table";
 import type { StoreProduct } from "../../../provider/contracts/extension/store-warnings";
 import type { KeyRights } from "../../../provider/contracts/extension/key-rights";
 import type { OidcSettings } from "../../../provider/contracts/extension/roles";
@@ -29,8 +30,8 @@ export interface Backend {
   readonly owners?: BucketOwners;
   /** Selects the warnings about limits that the store does not enforce. */
   readonly product?: StoreProduct | undefined;
-  /** The features that the store lacks, each with the reason shown to users. */
-  readonly unsupported: Readonly<Partial<Record<Feature, string>>>;
+  /** Names every setting, so that a new one does not compile until each backend says whether its store has it. */
+  readonly unsupported: Unsupported & Readonly<Record<SettingField, string | typeof SUPPORTED>>;
   /** True if a bucket that the driver created may have no record. `unsupported.records` then tells why. */
   readonly recordsAreOptional?: boolean;
   /** True if the store is known to return earlier values after a write. Its records are then read several times. */
@@ -44,7 +45,7 @@ export interface Backend {
   /** See `StoreProbe.instanceIds`. */
   instanceIds?(): Promise<string[]>;
   /** Asks the store about features that depend on its version or configuration. */
-  probeUnsupported?(): Promise<Backend["unsupported"]>;
+  probeUnsupported?(): Promise<Unsupported>;
   /** True if the store fixes the expiry of an object when it is written. */
   expiresByTtl?(): Promise<boolean>;
   /** The limits as the store reports them. Anything but a positive number means no limit. */
@@ -61,6 +62,12 @@ export type Feature =
   | "transitions"
   | "corsOriginLists"
   | "corsOriginPatterns";
+
+/** The features that a store lacks, each with the reason shown to users. */
+export type Unsupported = Readonly<Partial<Record<Feature, string | typeof SUPPORTED>>>;
+
+/** Stands in place of the reason for a feature that the store has. */
+export const SUPPORTED = undefined;
 
 /** The lifecycle rules of a store that keeps them in another form, and has no disabled rules to try them with. */
 export interface LifecycleDialect {

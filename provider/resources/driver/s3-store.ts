@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { S3Backend } from "../../driver/s3-settings";
+import type { S3Backend } from "../../contracts/s3-backends";
 import type { CaSecretArgs, S3SecretArgs, S3ServiceArgs } from "./s3-service";
 
 /**

@@ -1,10 +1,10 @@
+import { s3Backends } from "../../contracts/s3-backends";
 import { oidcFormats, oidcKeys } from "../../contracts/extension/roles";
 import { knownContract } from "../../contracts/registry";
 import {
   clusterInputProblems,
   isAmazonEndpoint,
   s3Inputs,
-  type S3Backend,
   type S3Secret,
   type S3Service,
   type S3Settings,
@@ -13,8 +13,6 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import { isUnknown, withoutNulls } from "../../util/values";
 import type { DriverInputs } from "./state";
 import { combinationRules, rejectOtherSettings, variablePrefix } from "./validate-store";
-
-const backends: readonly string[] = ["iam", "minio", "garage", "ceph", "s3"] satisfies S3Backend[];
 
 const formats = [
   ["region", /^[\w-]+$/, "a region name such as us-east-1"],
@@ -38,7 +36,7 @@ export function validateS3(failures: CheckFailures, inputs: DriverInputs): void 
 function validateValues(failures: CheckFailures, s3: S3Settings): void {
   for (const { input, reason } of clusterInputProblems(s3)) failures.add(`s3.${input}`, reason);
   failures.validate("s3.backend", s3.backend, (value) =>
-    backends.includes(value) ? undefined : `must be one of ${backends.join(", ")}`,
+    s3Backends.some((name) => name === value) ? undefined : `must be one of ${s3Backends.join(", ")}`,
   );
   for (const key of ["endpoint", "adminEndpoint", "clientEndpoint", "iamEndpoint"] as const) {
     failures.validate(`s3.${key}`, s3[key], (value) => {

@@ -1,4 +1,4 @@
-import type { Backend, Limits } from "../../core/backend";
+import { type Backend, type Limits, SUPPORTED } from "../../core/backend";
 import { additiveNotifications } from "../../core/settings/notifications";
 import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
@@ -36,6 +36,17 @@ export function cephBackend(context: BackendContext, admin: AdminApi): Backend {
     },
     product: "Ceph",
     unsupported: {
+      versioning: SUPPORTED,
+      objectLock: SUPPORTED,
+      encryption: SUPPORTED,
+      lifecycleRules: SUPPORTED,
+      corsRules: SUPPORTED,
+      notifications: SUPPORTED,
+      maxSize: SUPPORTED,
+      maxObjects: SUPPORTED,
+      tags: SUPPORTED,
+      emptyOnDelete: SUPPORTED,
+      policy: SUPPORTED,
       website: "websites are not supported on Ceph",
     },
     async probeUnsupported() {

@@ -1,7 +1,7 @@
 import type { RightsParameter } from "../../../../provider/contracts/extension/key-rights";
 import { tryParseRecord } from "../../../../provider/util/values";
 import { DriverError } from "../../../common/driver-error";
-import type { Backend } from "../../core/backend";
+import { type Backend, SUPPORTED } from "../../core/backend";
 import { type AdminApi, member } from "../admin-api";
 import type { BackendContext } from "../context";
 import { GarageApi } from "./api";
@@ -33,6 +33,12 @@ export function garageBackend(context: BackendContext, admin: AdminApi): Backend
     reach: garageReach(admin),
     product: "Garage",
     unsupported: {
+      lifecycleRules: SUPPORTED,
+      corsRules: SUPPORTED,
+      website: SUPPORTED,
+      maxSize: SUPPORTED,
+      maxObjects: SUPPORTED,
+      emptyOnDelete: SUPPORTED,
       versioning: "Garage has no versioning",
       newerNoncurrentVersions: "Garage has no versioning",
       corsOriginLists: "Garage returns all origins of a rule in one header, which browsers reject",

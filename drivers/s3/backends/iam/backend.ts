@@ -1,7 +1,7 @@
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { isAtAmazon, partitionOf, policyPartition } from "../../aws-partition";
-import type { Backend } from "../../core/backend";
+import { type Backend, SUPPORTED } from "../../core/backend";
 import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
@@ -56,13 +56,20 @@ export function iamBackend(context: BackendContext): Backend {
     owners: new IamOwners(users, lock, policyPartition(config), isEventuallyConsistent),
     product: isAmazon ? "Amazon S3" : undefined,
     unsupported: {
+      versioning: SUPPORTED,
+      objectLock: SUPPORTED,
+      encryption: SUPPORTED,
+      lifecycleRules: SUPPORTED,
+      corsRules: SUPPORTED,
+      tags: SUPPORTED,
+      emptyOnDelete: SUPPORTED,
+      policy: SUPPORTED,
       maxObjects: "the S3 and IAM APIs have no object quota",
-      ...(isAmazon
-        ? { maxSize: "Amazon S3 has no quotas" }
-        : {
-            website: "websites are supported only on Amazon S3 and Garage",
-            notifications: "notifications are supported only on Amazon S3, MinIO, RustFS and Ceph",
-          }),
+      maxSize: isAmazon ? "Amazon S3 has no quotas" : SUPPORTED,
+      website: isAmazon ? SUPPORTED : "websites are supported only on Amazon S3 and Garage",
+      notifications: isAmazon
+        ? SUPPORTED
+        : "notifications are supported only on Amazon S3, MinIO, RustFS and Ceph",
     },
     // This only makes an error come earlier. If the probe fails, the write itself rejects what the store lacks.
     async probeUnsupported() {

@@ -5,7 +5,15 @@ import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { GrantSecrets } from "../../../common/grant-secrets";
 import { command, quote } from "../../../common/text";
-import type { Access, AccessKey, Backend, Permission, UserState, UserStore } from "../../core/backend";
+import {
+  type Access,
+  type AccessKey,
+  type Backend,
+  type Permission,
+  type UserState,
+  type UserStore,
+  SUPPORTED,
+} from "../../core/backend";
 import { requireRevoked } from "../../core/read-back";
 import type { Store } from "../../core/store";
 import { isUnsupported, unlessGone } from "../../core/store-error";
@@ -48,10 +56,19 @@ export function minioBackend(context: BackendContext, api: MinioApi, server: Min
     reach: minioReach(store, api, server),
     product: server,
     unsupported: {
+      versioning: SUPPORTED,
+      objectLock: SUPPORTED,
+      encryption: SUPPORTED,
+      lifecycleRules: SUPPORTED,
+      notifications: SUPPORTED,
+      maxSize: SUPPORTED,
+      tags: SUPPORTED,
+      emptyOnDelete: SUPPORTED,
+      policy: SUPPORTED,
       owner: `bucket owners are not supported on ${server}`,
       maxObjects: `${server} has no object quota`,
       website: `${server} has no website hosting`,
-      ...(server === "MinIO" && { corsRules: "MinIO configures CORS only for the whole server" }),
+      corsRules: server === "MinIO" ? "MinIO configures CORS only for the whole server" : SUPPORTED,
       abortIncompleteMultipartUploadDays: `${server} ignores this lifecycle action`,
     },
     async instanceIds() {

@@ -1,6 +1,6 @@
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError, type ErrorKind } from "../../../common/driver-error";
-import type { Backend } from "../../core/backend";
+import { type Backend, SUPPORTED } from "../../core/backend";
 import type { Accessors, OpenBucket, StoreSettings } from "../../core/settings/accessors";
 import { notifications } from "../../core/settings/notifications";
 import { reasonOf, asKind } from "../../core/store-error";
@@ -28,6 +28,16 @@ export function rustfsBackend(context: BackendContext, admin: AdminApi): Backend
     ...minio,
     accessors: { notifications: rustfsNotifications },
     unsupported: {
+      versioning: SUPPORTED,
+      objectLock: SUPPORTED,
+      encryption: SUPPORTED,
+      lifecycleRules: SUPPORTED,
+      corsRules: SUPPORTED,
+      notifications: SUPPORTED,
+      maxSize: SUPPORTED,
+      tags: SUPPORTED,
+      emptyOnDelete: SUPPORTED,
+      policy: SUPPORTED,
       owner: "bucket owners are not supported on RustFS",
       maxObjects: "RustFS has no object quota",
       website: "websites are supported only on Amazon S3 and Garage",

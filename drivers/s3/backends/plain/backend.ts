@@ -3,7 +3,7 @@ import { ListBucketsCommand } from "@aws-sdk/client-s3";
 import { forEveryRight } from "../../../../provider/contracts/extension/key-rights";
 import { DriverError } from "../../../common/driver-error";
 import { isAtAmazon, partitionOf } from "../../aws-partition";
-import type { Backend, UserStore } from "../../core/backend";
+import { type Backend, type UserStore, SUPPORTED } from "../../core/backend";
 import { amazonNotifications } from "../amazon-notifications";
 import { amazonPolicy } from "../amazon-policy";
 import type { BackendContext } from "../context";
@@ -24,15 +24,24 @@ export function plainBackend(context: BackendContext): Backend {
   const isAmazon = s3Endpoint !== undefined && isAtAmazon(s3Endpoint);
   sendOnlyContentMd5(s3);
   const buckets = new PlainBuckets(context, hosted, {
+    versioning: SUPPORTED,
+    objectLock: SUPPORTED,
+    encryption: SUPPORTED,
+    lifecycleRules: SUPPORTED,
+    corsRules: SUPPORTED,
+    website: SUPPORTED,
+    tags: SUPPORTED,
+    emptyOnDelete: SUPPORTED,
+    policy: SUPPORTED,
     owner: NO_USERS,
     additionalBuckets: NO_USERS,
     ...forEveryRight(() => NO_USERS),
     maxSize: NO_QUOTAS,
     maxObjects: NO_QUOTAS,
     corsOriginLists: "some stores return all origins of a rule in one header, which browsers reject",
-    ...(!isAmazon && {
-      notifications: "some stores add to a bucket's notifications instead of replacing them",
-    }),
+    notifications: isAmazon
+      ? SUPPORTED
+      : "some stores add to a bucket's notifications instead of replacing them",
     ...hosted.unsupported,
   });
   return {

@@ -2,7 +2,7 @@ import { CreateBucketCommand, ListObjectsV2Command } from "@aws-sdk/client-s3";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { DriverError } from "../../../common/driver-error";
 import { quote } from "../../../common/text";
-import type { Backend, Feature } from "../../core/backend";
+import { type Backend, SUPPORTED } from "../../core/backend";
 import { contentsOf } from "../../core/bucket-contents";
 import { emptiesOnDelete } from "../../core/parameters";
 import { invalidSetting } from "../../core/settings/setting-refusal";
@@ -24,7 +24,7 @@ const NO_TAGS = "the store has no bucket tags";
 export class PlainBuckets extends TaggedBuckets {
   readonly intents = new ProcessIntents();
   /** Includes `records` and `tags` while the store reports that it has no tags. */
-  readonly unsupported: Partial<Record<Feature, string>>;
+  readonly unsupported: Backend["unsupported"];
   readonly #region: string;
 
   constructor(
@@ -123,8 +123,7 @@ export class PlainBuckets extends TaggedBuckets {
     if (this.hosted.unsupported?.records !== undefined) return {};
     try {
       const tags = await this.tags(name);
-      delete this.unsupported.records;
-      delete this.unsupported.tags;
+      Object.assign(this.unsupported, { records: SUPPORTED, tags: SUPPORTED });
       return tags;
     } catch (error) {
       if (!isNotImplemented(error)) throw error;

@@ -1,10 +1,10 @@
 import { isAtAmazon } from "../../aws-partition";
-import type { Backend, Feature, LifecycleDialect } from "../../core/backend";
+import type { Feature, LifecycleDialect, Unsupported } from "../../core/backend";
 import { type Rule, filterOf, sameRules } from "../../core/settings/lifecycle-rules";
 
 /** What a hosted store's documentation says and its responses would not show in time. None of it is tested there. */
 export interface HostedStore {
-  readonly unsupported?: Backend["unsupported"];
+  readonly unsupported?: Unsupported;
   /** The endpoint selects the location, and the store does not take the region as a location constraint. */
   readonly omitsLocation?: boolean;
   /** The store rejects `max-buckets`. */
@@ -50,11 +50,11 @@ function isByPrefixAndAge(rule: Rule): boolean {
   return sameRules([supported], [rule]);
 }
 
-function withoutTags(reason: string): Backend["unsupported"] {
+function withoutTags(reason: string): Unsupported {
   return { records: reason, tags: reason, emptyOnDelete: `${reason}, so the driver never deletes objects` };
 }
 
-function lacking(store: string, ...features: Feature[]): Backend["unsupported"] {
+function lacking(store: string, ...features: Feature[]): Unsupported {
   return Object.fromEntries(features.map((feature) => [feature, `the S3 API of ${store} cannot set this`]));
 }
 
