@@ -249,8 +249,6 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
         : checksumOf(secretData === null ? storedCredentials : { ...storedCredentials, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),
     drift: null,
-    // Older releases do not know the newer Driver settings, and could neither rotate nor revoke a login with the mode
-    // `connect`. The higher version makes them reject this state.
     schemaVersion: stateFormat,
   };
 }
