@@ -1,21 +1,23 @@
-import { AcmeAppBucket, StoragePlatform, type Environment } from "@acme/platform-storage";
-import * as k8s from "@pulumi/kubernetes";
+import { AcmeAppBucket, type Environment } from "@acme/platform-storage";
 import * as pulumi from "@pulumi/pulumi";
-import { Driver } from "pulumi-cosi/core";
+import { Driver } from "pulumi-cosi";
 
-const environment = new pulumi.Config().get<Environment>("environment") ?? "development";
+const config = new pulumi.Config();
+const environment = config.get<Environment>("environment") ?? "development";
 
-const shop = new k8s.core.v1.Namespace("shop", { metadata: { name: "shop" } });
-// The driver's endpoint comes from COSI_ENDPOINT.
-const platform = new StoragePlatform("storage", { environment, driver: new Driver("store", {}) });
+// Without this setting, the bucket comes from the cluster's classes, and the stack needs no key of the store.
+const endpoint = config.get("storeEndpoint");
+const driver =
+  endpoint === undefined ? undefined : new Driver("store", { s3: { endpoint, credentialsFromEnv: "STORE" } });
 
 const photos = new AcmeAppBucket("photos", {
-  platform,
   team: "web",
-  namespace: shop.metadata.name,
+  namespace: "shop",
+  environment,
+  driver,
   readers: true,
 });
 
-export const bucket = photos.bucketId;
+export const bucket = photos.bucketName;
 export const secret = photos.secretName;
 export const readerSecret = photos.readerSecretName;

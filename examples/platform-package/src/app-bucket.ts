@@ -1,15 +1,36 @@
 import * as pulumi from "@pulumi/pulumi";
-import { BucketAccess, BucketClaim } from "pulumi-cosi/objectstorage";
-import { claimName, environments, secretNames, type Size } from "./policy";
-import type { StoragePlatform } from "./storage-platform";
+import { AppBucket, AppBucketAccess, type Driver } from "pulumi-cosi";
+import {
+  accessModes,
+  bucketName,
+  className,
+  defaultSize,
+  environments,
+  secretNames,
+  sizes,
+  type Access,
+  type Environment,
+  type Size,
+} from "./policy";
 
 export interface AcmeAppBucketArgs {
-  readonly platform: StoragePlatform;
   /** The team that owns the data. */
   readonly team: string;
-  /** Namespace of the claim and its Secrets. */
+  /** Namespace of the Secrets. */
   readonly namespace: pulumi.Input<string>;
-  /** @default "small" */
+  /** With classes, the cluster's `StoragePlatform` decides the deletion policy. */
+  readonly environment: Environment;
+  /**
+   * For a stack that has the store's administrator key. The source of an existing bucket cannot change.
+   *
+   * @default the cluster's controller provisions the bucket, from the classes of `StoragePlatform`
+   */
+  readonly driver?: Driver | undefined;
+  /**
+   * With a driver, a change updates the quota. With classes, it replaces the bucket.
+   *
+   * @default "small"
+   */
   readonly size?: Size;
   /**
    * Adds a second Secret with read-only credentials.
@@ -20,16 +41,15 @@ export interface AcmeAppBucketArgs {
 }
 
 /**
- * An application's bucket and credentials.
+ * An application's bucket and credentials. The Secrets are the same with a driver and with classes.
  *
  * @example
  * ```ts
- * const photos = new AcmeAppBucket("photos", { platform, team: "shop", namespace: "shop" });
+ * const photos = new AcmeAppBucket("photos", { team: "web", namespace: "shop", environment: "production" });
  * ```
  */
 export class AcmeAppBucket extends pulumi.ComponentResource {
-  readonly claim: BucketClaim;
-  readonly bucketId: pulumi.Output<string>;
+  readonly bucketName: pulumi.Output<string>;
   /** Name of the Secret for `envFrom`. Resolves once the Secret exists. */
   readonly secretName: pulumi.Output<string>;
   /** Name of the read-only Secret, if `readers` is set. */
@@ -37,40 +57,44 @@ export class AcmeAppBucket extends pulumi.ComponentResource {
 
   constructor(name: string, args: AcmeAppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super("acme:storage:AcmeAppBucket", name, {}, opts);
-    const { platform, team, namespace, size = "small", readers = false } = args;
-    const { protect } = environments[platform.environment];
+    const { team, namespace, driver, size = defaultSize, readers = false } = args;
+    const { deletionPolicy, protect } = environments[args.environment];
 
-    this.claim = new BucketClaim(
+    const source =
+      driver === undefined
+        ? { bucketClassName: className(size) }
+        : {
+            driver,
+            bucketName: bucketName(team, pulumi.getStack(), name),
+            deletionPolicy,
+            settings: { quota: { maxSize: sizes[size] } },
+          };
+    const keyFor = (access: Access) => ({
+      ...(driver === undefined
+        ? { bucketAccessClassName: className(access) }
+        : { accessMode: accessModes[access] }),
+      secretName: secretNames[access](name),
+      secretLabels: { "acme.example/team": team },
+    });
+
+    const bucket = new AppBucket(
       name,
+      { namespace, ...source, ...keyFor("read-write") },
       {
-        namespace,
-        name: claimName(team, name),
-        labels: { "acme.example/team": team },
-        bucketClass: platform.bucketClasses[size],
-        protocols: ["S3"],
+        parent: this,
+        // Omit `protect` instead of passing false, so that the caller's option is inherited.
+        ...(protect ? { protect } : {}),
+        // A later version can change the default size without replacing the buckets that exist.
+        ignoreChanges: args.size === undefined ? ["bucketClassName"] : [],
       },
-      // Omit `protect` instead of passing false, so that the caller's option is inherited.
-      { parent: this, ...(protect ? { protect } : {}) },
     );
-    const secretOf = (access: "read-write" | "read-only"): pulumi.Output<string> => {
-      const credentialsSecretName = secretNames[access](name);
-      const granted = new BucketAccess(
-        `${name}-${access}`,
-        {
-          namespace,
-          name: credentialsSecretName,
-          bucketClaim: this.claim,
-          bucketAccessClass: platform.accessClasses[access],
-          credentialsSecretName,
-          extraKeys: ["aws-environment"],
-        },
-        { parent: this },
-      );
-      return granted.secretName;
-    };
-    this.bucketId = this.claim.bucketId;
-    this.secretName = secretOf("read-write");
-    this.readerSecretName = readers ? secretOf("read-only") : undefined;
-    this.registerOutputs({ bucketId: this.bucketId, secretName: this.secretName });
+    const reader = readers
+      ? new AppBucketAccess(`${name}-reader`, { bucket, ...keyFor("read-only") }, { parent: this })
+      : undefined;
+
+    this.bucketName = bucket.bucketName;
+    this.secretName = bucket.secretName;
+    this.readerSecretName = reader?.secretName;
+    this.registerOutputs({ bucketName: this.bucketName, secretName: this.secretName });
   }
 }

@@ -4,7 +4,7 @@ export type Environment = "production" | "development";
 /** Acme's rules for the buckets of an environment. */
 interface EnvironmentPolicy {
   readonly deletionPolicy: "Retain" | "Delete";
-  /** Prevents deletion of the claim. */
+  /** Prevents deletion of the bucket's resource. */
   readonly protect: boolean;
 }
 
@@ -13,23 +13,24 @@ export const environments: Readonly<Record<Environment, EnvironmentPolicy>> = {
   development: { deletionPolicy: "Delete", protect: false },
 };
 
-/** The sizes available to teams. */
-export type Size = "small" | "large";
+/** The quota of each size that teams can choose. */
+export const sizes = { small: "10G", large: "1T" } as const;
 
-/** Parameters of the driver, by size. */
-export const sizes: Readonly<Record<Size, Readonly<Record<string, string>>>> = {
-  small: { maxSize: "10G" },
-  large: { maxSize: "1T", versioning: "true" },
-};
+export type Size = keyof typeof sizes;
 
-/** Values of the driver's `accessMode` parameter. */
+export const defaultSize: Size = "small";
+
+/** The driver's `accessMode` for each kind of key. */
 export const accessModes = { "read-write": "rw", "read-only": "ro" } as const;
 
-/** Name of a class that all teams share. */
-export const className = (what: string, prefix = "acme"): string => `${prefix}-${what}`;
+export type Access = keyof typeof accessModes;
 
-/** Name of a claim. The prefix identifies the team. */
-export const claimName = (team: string, bucket: string): string => `${team}-${bucket}`;
+/** Name of a class that all teams share. */
+export const className = (what: Size | Access): string => `acme-${what}`;
+
+/** Name of a bucket from a driver. It is unique in the store, so it includes the stack. */
+export const bucketName = (team: string, stack: string, bucket: string): string =>
+  `acme-${team}-${stack}-${bucket}`;
 
 /** Names of the Secrets, the same in every environment. */
 export const secretNames = {

@@ -1,89 +1,77 @@
 import assert from "node:assert/strict";
-import { Driver } from "pulumi-cosi/core";
-import { AcmeAppBucket, StoragePlatform, type AcmeAppBucketArgs, type Environment } from "../src";
-import { run, valueOf, type ProgramRun, type Registered } from "./program";
+import { Driver } from "pulumi-cosi";
+import { AcmeAppBucket, StoragePlatform, type AcmeAppBucketArgs } from "../src";
+import { run, valueOf, type ProgramRun } from "./program";
+
+const s3 = { endpoint: "https://s3.example.com", credentialsFromEnv: "STORE" };
 
 /** Runs a team's program with the given arguments. */
-function program(
-  environment: Environment,
-  args: Partial<AcmeAppBucketArgs> = {},
-): Promise<ProgramRun<AcmeAppBucket>> {
+function program(source: "driver" | "classes", args: Partial<AcmeAppBucketArgs> = {}) {
   return run(() => {
-    const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
-    const platform = new StoragePlatform("storage", { environment, driver });
-    return new AcmeAppBucket("photos", { platform, team: "web", namespace: "shop", ...args });
+    const driver = source === "driver" ? new Driver("store", { s3 }) : undefined;
+    const team = { team: "web", namespace: "shop", environment: "development" } as const;
+    return new AcmeAppBucket("photos", { ...team, driver, ...args });
   });
 }
 
-/** Returns the only resource of a Pulumi type or Kubernetes kind. */
-function only({ registered }: ProgramRun<unknown>, type: string): Registered {
-  const [found, ...others] = registered.filter(
-    (resource) => resource.type === type || resource.inputs["kind"] === type,
-  );
-  if (found === undefined || others.length > 0) throw new Error(`${others.length} more of ${type}`);
-  return found;
-}
+/** The inputs of the resources whose type ends with this text. */
+const inputsOf = ({ registered }: ProgramRun<unknown>, type: string) =>
+  registered.filter((resource) => resource.type.endsWith(type)).map(({ inputs }) => inputs);
 
-const all = ({ registered }: ProgramRun<unknown>, type: string): Registered[] =>
-  registered.filter((resource) => resource.type === type || resource.inputs["kind"] === type);
-
-const secretsOf = (ran: ProgramRun<unknown>): string[] =>
-  all(ran, "pulumi-nodejs:dynamic/cosi/kubernetes:Secret")
-    .map(({ inputs }) => `${String(inputs["namespace"])}/${String(inputs["name"])}`)
-    .sort();
+const optionsOf = ({ options }: ProgramRun<unknown>) => options.get("cosi:index:AppBucket::photos");
 
 describe("AcmeAppBucket", () => {
-  it("keeps the data in production, and deletes it with the bucket in development", async () => {
-    for (const [environment, policy] of [
-      ["production", "Retain"],
-      ["development", "Delete"],
-    ] as const) {
-      const ran = await program(environment);
-      const { inputs } = only(ran, "pulumi-nodejs:dynamic/cosi:Bucket");
-      assert.equal(inputs["deletionPolicy"], policy);
-    }
+  for (const source of ["driver", "classes"] as const) {
+    it(`writes Secrets of fixed names, and is protected in production only, with ${source}`, async () => {
+      const ran = await program(source, { readers: true });
+      const secrets = inputsOf(ran, "cosi/kubernetes:Secret").map(({ name }) => String(name));
+      assert.deepEqual(secrets.sort(), ["photos-bucket", "photos-bucket-reader"]);
+      assert.equal(await valueOf(ran.result.secretName), "photos-bucket");
+      assert.equal(optionsOf(ran)?.protect, undefined);
+      assert.equal(optionsOf(await program(source, { environment: "production" }))?.protect, true);
+    });
+  }
+
+  it("gives a driver's bucket the company's name, its quota and its environment's policy", async () => {
+    const bucketOf = async (args: Partial<AcmeAppBucketArgs>) =>
+      inputsOf(await program("driver", args), "cosi:Bucket").map((inputs) => [
+        inputs["name"],
+        inputs["settings"],
+        inputs["deletionPolicy"],
+      ]);
+    assert.deepEqual(await bucketOf({}), [
+      ["acme-web-stack-photos", { quota: { maxSize: "10G" } }, "Delete"],
+    ]);
+    assert.deepEqual(await bucketOf({ size: "large", environment: "production" }), [
+      ["acme-web-stack-photos", { quota: { maxSize: "1T" } }, "Retain"],
+    ]);
   });
 
-  it("protects the claim, and all that it has, in production only", async () => {
-    const protectedIn = async (environment: Environment): Promise<boolean | undefined> =>
-      (await program(environment)).options.get("cosi:objectstorage:BucketClaim::photos")?.protect;
-    assert.equal(await protectedIn("production"), true);
-    assert.equal(await protectedIn("development"), undefined);
+  it("rejects a team whose name makes the bucket's name invalid", async () => {
+    await assert.rejects(program("driver", { team: "web_shop" }), /InvalidArgument.*acme-web_shop/);
   });
 
-  it("has the quota of its size", async () => {
-    const quotaOf = async (args: Partial<AcmeAppBucketArgs>): Promise<unknown> =>
-      only(await program("development", args), "pulumi-nodejs:dynamic/cosi:Bucket").inputs["parameters"];
-    assert.deepEqual(await quotaOf({}), { maxSize: "10G" });
-    assert.deepEqual(await quotaOf({ size: "large" }), { maxSize: "1T", versioning: "true" });
-  });
-
-  it("names the claim after team and bucket", async () => {
-    const { inputs } = only(await program("development"), "BucketClaim");
-    const { name, namespace, labels } = inputs["metadata"] as Record<string, unknown>;
+  it("uses the classes that StoragePlatform creates", async () => {
+    const platform = await run(
+      () => new StoragePlatform("storage", { environment: "production", driverName: "s3.pulumi-cosi.dev" }),
+    );
+    const parameters = new Map(
+      ["v1alpha1:BucketClass", "v1alpha1:BucketAccessClass"]
+        .flatMap((type) => inputsOf(platform, type))
+        .map((inputs) => [(inputs["metadata"] as { name: string }).name, inputs["parameters"]]),
+    );
+    const ran = await program("classes", { size: "large", readers: true });
+    const used = (type: string, field: string) =>
+      inputsOf(ran, type).map(({ spec }) => parameters.get((spec as Record<string, string>)[field] ?? ""));
+    assert.deepEqual(used("controller:BucketClaim", "bucketClassName"), [{ maxSize: "1T" }]);
     assert.deepEqual(
-      { name, namespace, labels },
-      { name: "web-photos", namespace: "shop", labels: { "acme.example/team": "web" } },
+      new Set(used("controller:BucketAccess", "bucketAccessClassName")),
+      new Set([{ accessMode: "rw" }, { accessMode: "ro" }]),
     );
   });
 
-  it("writes one Secret of a fixed name, into the namespace of the app", async () => {
-    const ran = await program("production");
-    assert.deepEqual(secretsOf(ran), ["shop/photos-bucket"]);
-    assert.equal(await valueOf(ran.result.secretName), "photos-bucket");
-    assert.equal(ran.result.readerSecretName, undefined);
-  });
-
-  it("has a second Secret for readers, of an account that lists and reads only", async () => {
-    const ran = await program("development", { readers: true });
-    assert.deepEqual(secretsOf(ran), ["shop/photos-bucket", "shop/photos-bucket-reader"]);
-    const modes = all(ran, "pulumi-nodejs:dynamic/cosi:BucketAccess").map(({ name, inputs }) => [
-      name,
-      inputs["parameters"],
-    ]);
-    assert.deepEqual(Object.fromEntries(modes), {
-      "photos-read-write": { accessMode: "rw" },
-      "photos-read-only": { accessMode: "ro" },
-    });
+  it("keeps the class of an existing bucket, unless the team has chosen a size", async () => {
+    assert.deepEqual(optionsOf(await program("classes"))?.ignoreChanges, ["bucketClassName"]);
+    assert.deepEqual(optionsOf(await program("classes", { size: "large" }))?.ignoreChanges, []);
   });
 });

@@ -2,12 +2,15 @@
 // the schema, which only generated SDKs need.
 import * as pulumi from "@pulumi/pulumi";
 import { TeamStorage, type TeamStorageArgs } from "../../../examples/platform-package/plugin";
+import { Released, type ReleasedArgs } from "./releases";
 
 void pulumi.provider.main(
   {
     version: "1.0.0",
-    construct(name, _type, inputs, opts) {
-      const { urn, secretName } = new TeamStorage(name, inputs as TeamStorageArgs, opts);
+    construct(name, type, inputs, opts) {
+      const { urn, secretName } = type.endsWith(":Released")
+        ? new Released(name, inputs as ReleasedArgs, opts)
+        : new TeamStorage(name, inputs as TeamStorageArgs, opts);
       return Promise.resolve({ urn, state: { secretName } });
     },
   },

@@ -3,9 +3,13 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
-import { Cluster } from "../../support/kubernetes/cluster";
+import { s3Client } from "../../../tools/local/stores/clients";
+import { createAcmeClasses } from "../../examples/platform-package/classes";
+import {
+  startControllerEnvironment,
+  type ControllerEnvironment,
+} from "../../support/models/controller-mode/environment";
 import { install, pack, runProgram, type Tarball } from "../../support/packaging/installed-package";
-import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { Stack } from "../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..");
@@ -13,20 +17,14 @@ const example = path.join(repository, "examples", "platform-package");
 
 describe("a project outside the repository that installs an organisation's package from its tarball", function () {
   this.timeout(600_000);
-  let cluster: Cluster;
-  let driver: WatchedDriver;
+  let env: ControllerEnvironment;
   let stack: Stack;
   let tarball: Tarball;
 
   before(async () => {
-    [cluster, driver] = await Promise.all([
-      Cluster.start({ controllerManager: true }),
-      new WatchedDriver().start(),
-    ]);
-    stack = await Stack.create(
-      { example: "platform-package/consumer" },
-      { ...cluster.variables, COSI_ENDPOINT: driver.fake.endpoint },
-    );
+    env = await startControllerEnvironment();
+    await Promise.all([createAcmeClasses(env), env.cluster.createNamespace("shop")]);
+    stack = await Stack.create({ example: "platform-package/consumer" }, env.cluster.variables);
     const { folder } = stack.environment;
     // Compiled in a copy, so that nothing is left in the example.
     const source = path.join(folder, "platform-package");
@@ -43,8 +41,7 @@ describe("a project outside the repository that installs an organisation's packa
   });
   after(async () => {
     await stack.remove();
-    driver.fake.stop();
-    await cluster.stop();
+    await env.stop();
   });
 
   it("gets the compiled code and types, but no tests or sources", () => {
@@ -79,14 +76,14 @@ describe("a project outside the repository that installs an organisation's packa
     assert.equal(code, 0, text);
   });
 
-  it("runs preview, up and destroy, and its bucket has the organisation's settings", async () => {
+  it("runs preview, up and destroy, with the organisation's classes", async () => {
+    const { cluster } = env;
     const unreachable = await cluster.unreachable(stack.environment.folder);
     assert.match(await stack.succeed(["preview"], unreachable), /to create/);
-    assert.deepEqual(driver.counts(), {});
 
     await stack.up();
     const outputs = await stack.outputs();
-    const claim = await cluster.get(bucketClaimKind, "web-photos", "shop");
+    const claim = await cluster.get(bucketClaimKind, "photos", "shop");
     assert.deepEqual(outputs, {
       bucket: `bucket-${claim.metadata.uid ?? ""}`,
       secret: "photos-bucket",
@@ -95,11 +92,15 @@ describe("a project outside the repository that installs an organisation's packa
     const secrets = (await cluster.client.list(secretKind)).map(
       ({ metadata }) => `${metadata.namespace ?? ""}/${metadata.name}`,
     );
-    assert.deepEqual(secrets.sort(), ["shop/photos-bucket", "shop/photos-bucket-reader"]);
+    assert.deepEqual(secrets.sort(), [
+      "shop/photos-bucket",
+      "shop/photos-bucket-reader",
+      "shop/photos-cosi",
+      "shop/photos-reader-cosi",
+    ]);
     await stack.succeed(["preview", "--expect-no-changes"]);
 
     await stack.destroy();
-    assert.deepEqual(driver.counts()["DriverDeleteBucket"], 1);
-    assert.deepEqual(driver.counts()["DriverRevokeBucketAccess"], 2);
+    assert.deepEqual((await s3Client(env.store).listBuckets()).Buckets ?? [], []);
   });
 });

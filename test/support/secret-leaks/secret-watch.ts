@@ -169,8 +169,8 @@ export class SecretWatch {
         if (/^(aws_)?access_?key_?id$/i.test(keys.at(-1) ?? "") && accountId.test(secret)) continue;
         // Owner IDs are public. In an exported access, they are encrypted with the store's address next to them.
         if (keys.join(".").endsWith(".bucketRecord.ownership.owners")) continue;
-        // This copy of the lifecycle rules is always encrypted. If the rules are secret, they are learned from `settings`.
-        if (keys.at(-1) === "__declaredRules") continue;
+        // These copies are always encrypted. If their source is secret, it is learned from `settings` or `parameters`.
+        if (["__declaredRules", "__grantedRights"].includes(keys.at(-1) ?? "")) continue;
         if (keys.includes("environment") || /(^|\.)(inputs|outputs|driver)\.s3\./.test(keys.join(".")))
           this.#ofDrivers.add(secret);
         this.registerSecret(`${keys.slice(-4).join(".")} of the state (${this.#secrets.length})`, secret);
