@@ -1,4 +1,4 @@
-# The bundled drivers. Build it in a folder that holds one tarball of this package: see docs/teams.md.
+# The bundled drivers. Build it in a folder that holds one tarball of this package: see examples/self-service/README.md.
 
 # Any image with Node.js 22 or later, npm, tar and a shell.
 ARG BASE_IMAGE=docker.io/library/node:22-slim

@@ -101,6 +101,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     "postgres-15",
     "python3",
     "moto",
+    "kubectl",
   ];
   if (tier === "test:integration") return always;
   return [
@@ -117,7 +118,6 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     "go-packages",
     "sdk-generator",
     "actionlint",
-    "kubectl",
     "nginx",
     "reloader",
     "cosi-recorder",

@@ -33,18 +33,20 @@ const rights = [
   }),
 ];
 
-/** Lets the sidecar serve a team. The sidecar can read the Secrets of no other namespace. */
+/** Lets the sidecar serve a team. Never make this Role cluster-wide: the sidecar could then read every Secret. */
 export function serveTeam(team: string, teamNamespace: pulumi.Input<string>): pulumi.Resource {
-  return allow(`cosi-sidecar-${team}`, {
-    account,
-    namespace: teamNamespace,
-    rules: [
-      rule(cosiGroup, ["bucketclaims"], ["get", "update"]),
-      rule(cosiGroup, ["bucketaccesses"], ["update", "delete"]),
-      rule(cosiGroup, ["bucketclaims/status", "bucketaccesses/status"], ["update"]),
-      rule("", ["secrets"], ["get", "create", "update", "delete"]),
-    ],
-  });
+  const rules = [
+    rule(cosiGroup, ["bucketclaims"], ["get", "update"]),
+    rule(cosiGroup, ["bucketaccesses"], ["update", "delete"]),
+    rule(cosiGroup, ["bucketclaims/status", "bucketaccesses/status"], ["update"]),
+    rule("", ["secrets"], ["get", "create", "update", "delete"]),
+  ];
+  // The sidecar needs this Role to revoke the keys of a team that has left. remove-team.sh deletes it afterwards.
+  return allow(
+    `cosi-sidecar-${team}`,
+    { account, namespace: teamNamespace, rules },
+    { retainOnDelete: true },
+  );
 }
 
 const variables = {

@@ -1,4 +1,4 @@
-// Install COSI's controller and CRDs first. All steps are in docs/teams.md.
+// Install COSI's controller and CRDs first. All steps are in examples/self-service/README.md.
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 import "./bucket-settings";

@@ -14,7 +14,7 @@ interface Rights {
   rules: k8s.types.input.rbac.v1.PolicyRule[];
 }
 
-/** Declares a role and binds it to a ServiceAccount. Returns the binding, to which `opts` applies. */
+/** Declares a role and binds it to a ServiceAccount. Returns the binding. `opts` applies to both. */
 export function allow(
   name: string,
   { account, namespace, rules }: Rights,
@@ -28,7 +28,8 @@ export function allow(
     ],
   });
   if (namespace === undefined)
-    return new ClusterRoleBinding(name, binding("ClusterRole", new ClusterRole(name, { rules })), opts);
+    return new ClusterRoleBinding(name, binding("ClusterRole", new ClusterRole(name, { rules }, opts)), opts);
   const metadata = { namespace };
-  return new RoleBinding(name, { metadata, ...binding("Role", new Role(name, { metadata, rules })) }, opts);
+  const role = new Role(name, { metadata, rules }, opts);
+  return new RoleBinding(name, { metadata, ...binding("Role", role) }, opts);
 }

@@ -5,6 +5,7 @@ import * as cosi from "pulumi-cosi";
 const config = new pulumi.Config();
 const region = config.get("region") ?? "garage";
 const endpoint = config.require("endpoint");
+const clientEndpoint = config.get("clientEndpoint");
 const adminEndpoint = config.require("adminEndpoint");
 const adminToken = config.requireSecret("adminToken");
 
@@ -19,12 +20,12 @@ export const storeVariables = {
   AWS_REGION: region,
   S3_DRIVER_S3_ENDPOINT: endpoint,
   S3_DRIVER_ADMIN_ENDPOINT: adminEndpoint,
-  S3_DRIVER_CLIENT_ENDPOINT: config.get("clientEndpoint") ?? endpoint,
+  S3_DRIVER_CLIENT_ENDPOINT: clientEndpoint ?? endpoint,
 };
 export const storeCredentials = { S3_DRIVER_ADMIN_TOKEN: adminToken };
 
 /** How this stack reaches the store. Keep it even if no resource uses it, because `pulumi-cosi inventory` does. */
 export const driver = new cosi.Driver("store", {
-  s3: { region, endpoint, adminEndpoint, adminToken },
+  s3: { region, endpoint, adminEndpoint, adminToken, ...(clientEndpoint && { clientEndpoint }) },
   driverName,
 });

@@ -1,8 +1,15 @@
 import assert from "node:assert/strict";
+import { delimiter, dirname } from "node:path";
 import { loadAll } from "js-yaml";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
-import { podKind, pathOf, type KubernetesObject } from "../../../provider/kubernetes/object";
+import {
+  podKind,
+  pathOf,
+  secretKind,
+  type KubernetesKind,
+  type KubernetesObject,
+} from "../../../provider/kubernetes/object";
 import {
   bucketAccessKind,
   bucketClaimKind,
@@ -13,9 +20,11 @@ import { until } from "../../../tools/load/traffic";
 import { driverEnvironment } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
+import { provideTool } from "../../../tools/toolchain/toolchain";
 import { Page } from "../../support/docs/page";
 import { SelfService } from "../../support/examples/self-service";
 import type { StandInController } from "../../support/models/controller-mode/stand-in-controller";
+import { runProgram } from "../../support/packaging/installed-package";
 import { ctx } from "../../support/run";
 import type { Stack } from "../../support/stack";
 import { runInventory } from "../../support/stores/inventory";
@@ -23,6 +32,8 @@ import { assertDenied, assertWorks } from "../../support/stores/probes";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const text = (object: unknown, ...path: string[]) => stringAt(object, ...path) ?? assert.fail(path.join("."));
+type Key = Awaited<ReturnType<SelfService["claim"]>>;
+const [team, sidecar, cosi] = ["mail:deployer", "cosi-driver:sidecar", "objectstorage.k8s.io"];
 const byPolicy = /ValidatingAdmissionPolicy 'cosi-existing-buckets.*adopt: true/;
 
 // Each test continues the previous one.
@@ -33,6 +44,9 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
   let stop: (() => Promise<void>) | undefined;
   /** The name of the shop's bucket, at the store and in the cluster. */
   let bucket: string;
+  let clientEndpoint: string;
+  /** The keys of the claim mail/logs. */
+  let writer: Key, reader: Key;
 
   async function assertReadsPhoto(namespace: string, name?: string): Promise<void> {
     const key = await env.keyIn(namespace, name);
@@ -44,8 +58,8 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       (each) => each.globalAliases,
     );
   /** The IDs of the bucket's keys, without the driver's own. */
-  async function keysAtStore(): Promise<string[]> {
-    const keys = listAt(await garageCall(env.garage, `GetBucketInfo?globalAlias=${bucket}`), "keys");
+  async function keysAtStore(name = bucket): Promise<string[]> {
+    const keys = listAt(await garageCall(env.garage, `GetBucketInfo?globalAlias=${name}`), "keys");
     return keys
       .filter((key) => !text(key, "name").startsWith("cosi-bucket:"))
       .map((key) => text(key, "accessKeyId"));
@@ -56,11 +70,22 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       async () =>
         fieldAt(await env.client.get(bucketAccessKind, reference), "status", "accessGranted") === true,
     );
+  async function may(account: string, verb: string, group: string, path: string, namespace: string) {
+    const [resource, subresource] = path.split("/");
+    const spec = {
+      user: `system:serviceaccount:${account}`,
+      resourceAttributes: { verb, group, resource, subresource, namespace },
+    };
+    const review = await env.api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec });
+    return fieldAt(review, "status", "allowed");
+  }
 
   before(async function () {
     env = await skipIfUnavailable(this, "garage", SelfService.start());
     stop = () => env.stop();
-    platform = await env.platform({ driverImage: "driver", sidecarImage: "sidecar", quota: "4Ki" });
+    clientEndpoint = env.store.endpoint.replace("127.0.0.1", "localhost");
+    const images = { driverImage: "driver", sidecarImage: "sidecar" };
+    platform = await env.platform({ ...images, quota: "4Ki", clientEndpoint });
     await platform.up();
     controller = await env.startController();
     shop = await env.team("shop");
@@ -94,7 +119,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     await assertReadsPhoto("shop");
     const replaced = await status();
     assert.deepEqual([dead.code, replaced.code], [1, 0], dead.text + replaced.text);
-    assert.ok(dead.text.includes(new URL(env.store.endpoint).host), dead.text);
+    assert.ok(dead.text.includes(new URL(clientEndpoint).host), dead.text);
   });
 
   it("rejects a new claim that names another team's Bucket, even with the UID of its claim", async () => {
@@ -147,7 +172,6 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
   });
 
   it("gives a team and the sidecar no rights beyond their task", async () => {
-    const [team, sidecar, cosi] = ["mail:deployer", "cosi-driver:sidecar", "objectstorage.k8s.io"];
     const rows = [
       [true, team, "patch", cosi, "bucketclaims", "mail"],
       [false, team, "patch", cosi, "bucketclaims/status", "mail"],
@@ -165,17 +189,12 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       [false, sidecar, "get", "", "secrets", "kube-system"],
       [false, sidecar, "create", cosi, "buckets", ""],
     ] as const;
-    for (const [expected, account, verb, group, path, namespace] of rows) {
-      const [resource, subresource] = path.split("/");
-      const spec = {
-        user: `system:serviceaccount:${account}`,
-        resourceAttributes: { verb, group, resource, subresource, namespace },
-      };
-      const review = await env.api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
-        spec,
-      });
-      assert.equal(fieldAt(review, "status", "allowed"), expected, JSON.stringify(spec));
-    }
+    for (const [expected, account, verb, group, path, namespace] of rows)
+      assert.equal(
+        await may(account, verb, group, path, namespace),
+        expected,
+        `${account} ${verb} ${path} ${namespace}`,
+      );
   });
 
   it("rejects a team's Pod that shares the node's processes", async () => {
@@ -237,9 +256,9 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
   });
 
   it("shows the platform each team's buckets, and lets it raise the quota of a full one", async () => {
-    const writer = await env.claim("mail", "logs", "limited");
-    const reader = await env.access("mail", "logs-reader", "logs", "read-only");
-    const upload = (key: typeof writer, Key: string) =>
+    writer = await env.claim("mail", "logs", "limited");
+    reader = await env.access("mail", "logs-reader", "logs", "read-only");
+    const upload = (key: Key, Key: string) =>
       s3Client(key).putObject({ Bucket: key.bucket, Key, Body: "x".repeat(3072) });
     await upload(writer, "first");
     await assert.rejects(upload(writer, "second"), /quota is reached/);
@@ -273,10 +292,126 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     assert.match(asTeam.err, /list BucketClaim.*403/);
 
     const list = page.blocks("ts").find((block) => block.startsWith("const buckets")) ?? assert.fail();
-    env.setBucketList(platform, list.replace(/bucket-[\w-]+/, writer.bucket));
+    // The same update issues the key of the next test.
+    const shared = page.blocks("ts").find((block) => block.includes('accessMode: "ro"')) ?? assert.fail();
+    env.setBucketList(
+      platform,
+      list.replace(/bucket-[\w-]+/, writer.bucket) +
+        shared.replace('"mail"', '"shop"').replace('Id: "shop-photos"', `Id: "${bucket}"`),
+    );
     await platform.up();
     await upload(writer, "second");
     await assert.rejects(upload(reader, "third"), { name: "AccessDenied" });
     assert.equal((await s3Client(reader).listObjectsV2({ Bucket: reader.bucket })).KeyCount, 2);
+  });
+
+  it("gives a key that the platform issues the teams' address of the store", async () => {
+    assert.equal((await env.keyIn("shop", "shop-photos")).endpoint, clientEndpoint);
+    await assertReadsPhoto("shop", "shop-photos");
+  });
+
+  describe("a team that leaves without destroying its stacks", () => {
+    let kubectl: string, scratch: Key;
+    const removeTeam = (...args: string[]) =>
+      runProgram("sh", ["remove-team.sh", ...args], {
+        cwd: platform.folder,
+        env: {
+          PATH: `${dirname(kubectl)}${delimiter}${process.env["PATH"] ?? ""}`,
+          HOME: env.store.folder,
+          KUBECONFIG: env.api.plane.kubeconfig,
+        },
+      });
+    const inMail = (kind: KubernetesKind) => env.client.list(kind, { namespace: "mail" });
+    async function setTeams(...teams: string[]): Promise<void> {
+      await platform.succeed(["config", "set", "teams", JSON.stringify(teams)]);
+      await platform.up();
+    }
+
+    before(async function () {
+      kubectl = (await skipIfUnavailable(this, "kubectl", provideTool("kubectl"))).path;
+      // The bucket is empty and has the policy Delete, so deleting its claim would delete it.
+      scratch = await env.claim("mail", "scratch", "scratch");
+    });
+
+    it("is not touched by the script while it is in teams, or if its name is wrong", async () => {
+      for (const [name, cause] of [
+        ["mail", /can still deploy.*Remove it from the setting teams/s],
+        ["mial", /"mial" not found/],
+        ["--all", /^Usage/],
+      ] as const) {
+        const { code, text: printed } = await removeTeam(name);
+        assert.equal(code, 1, printed);
+        assert.match(printed, cause);
+      }
+      await assertWorks(scratch);
+    });
+
+    it("loses its own rights, while the sidecar keeps its Role in that namespace only", async () => {
+      await setTeams("shop");
+      assert.deepEqual(
+        [
+          await may(team, "create", cosi, "bucketaccesses", "mail"),
+          await may(team, "get", "", "secrets", "mail"),
+          await may(sidecar, "update", cosi, "bucketaccesses", "mail"),
+          await may(sidecar, "delete", "", "secrets", "mail"),
+          await may(sidecar, "get", "", "secrets", "kube-system"),
+        ],
+        [false, false, true, true, false],
+      );
+    });
+
+    it("keeps its claims as long as the sidecar has not revoked its keys", async () => {
+      controller.stopBefore("revoke");
+      const { code, text: printed } = await removeTeam("mail", "1s");
+      assert.equal(code, 1, printed);
+      assert.match(printed, /may still be valid, so no claim was deleted/);
+      assert.deepEqual(
+        (await inMail(bucketClaimKind)).map(({ metadata }) => metadata.deletionTimestamp),
+        [undefined, undefined],
+      );
+    });
+
+    it("loses every key and no bucket when the script runs again, and leaves no finalizer behind", async () => {
+      await controller.restart();
+      const other = await env.claim("shop", "other", "scratch");
+      const { code, text: printed } = await removeTeam("mail");
+      assert.equal(code, 0, printed);
+      assert.ok(printed.includes(`Retained bucket ${scratch.bucket} of claim mail/scratch`), printed);
+      assert.deepEqual([await keysAtStore(writer.bucket), await keysAtStore(scratch.bucket)], [[], []]);
+      assert.equal(
+        fieldAt(await garageCall(env.garage, `GetBucketInfo?globalAlias=${writer.bucket}`), "objects"),
+        2,
+      );
+      for (const kind of [bucketAccessKind, bucketClaimKind, secretKind])
+        assert.deepEqual(await inMail(kind), []);
+      assert.equal(await may(sidecar, "get", "", "secrets", "mail"), false);
+
+      await assertWorks(other);
+      assert.deepEqual(
+        (await env.client.list(bucketKind)).map((each) => [
+          each.metadata.name,
+          text(each, "spec", "deletionPolicy"),
+        ]),
+        [[other.bucket, "Delete"]],
+      );
+      assert.match((await removeTeam("mail")).text, /Nothing was changed/);
+    });
+
+    it("keeps a claim where the sidecar has no Role, and can be added again as the script advises", async () => {
+      // The stand-in needs no Role. This is what removing a team left before the example retained that Role.
+      await env.claim("mail", "late", "standard");
+      const { code, text: printed } = await removeTeam("mail");
+      assert.equal(code, 1, printed);
+      assert.match(
+        printed,
+        /sidecar has no Role.*Add the team to the settings teams and existingNamespaces/s,
+      );
+      assert.equal((await inMail(bucketAccessKind)).length, 1);
+
+      await platform.succeed(["config", "set", "existingNamespaces", '["mail"]']);
+      await setTeams("shop", "mail");
+      for (const account of [team, sidecar])
+        assert.equal(await may(account, "get", "", "secrets", "mail"), true);
+    });
   });
 });

@@ -27,9 +27,9 @@ import { TokenIssuer } from "../stores/token-issuer";
 
 type Config = Readonly<Record<string, string>>;
 
-/** A new token replaces the driver's Secret. Pulumi deletes it in the foreground, which needs a garbage collector. */
+/** Pulumi deletes a replaced Secret and a removed team's objects in the foreground, which needs a garbage collector. */
 const withoutGarbageCollector = `require("@pulumi/pulumi").runtime.registerStackTransformation(({ type, props, opts }: any) => {
-  if (type !== "kubernetes:core/v1:Secret") return undefined;
+  if (!/^kubernetes:.*:(Secret|ServiceAccount|(Cluster)?Role(Binding)?)$/.test(type)) return undefined;
   const annotations = { "pulumi.com/deletionPropagationPolicy": "background" };
   return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts };
 });
