@@ -5,9 +5,16 @@ import type { DriverReference } from "../driver/reference";
 import { defaultTimeouts } from "../driver/settings";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { requireRestartRights } from "../keys/restart";
-import type { AccessRecord, KeyAddress, LoginAddress } from "../run/access-records";
+import type { AccessRecord, KeyAddress, KeyPlan, LoginAddress } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { containsUnknown, holdsSecret, readStringMap, sameValue, secretValues } from "../util/values";
+import {
+  containsUnknown,
+  holdsSecret,
+  plainProperties,
+  readStringMap,
+  sameValue,
+  secretValues,
+} from "../util/values";
 import { sameReference } from "./driver/driver-reference";
 
 type KeyInputs = object & { readonly driver?: DriverReference };
@@ -45,9 +52,31 @@ export function announceToSecret(
   record.expect({
     plan: {
       change: isReplaced ? "replaced" : hasOtherBuckets(olds, news) ? "otherBuckets" : inPlace,
-      address: addressInputs.every(isSame) ? (loginAddress(olds) ?? publicAddress(olds, news)) : undefined,
+      address: addressInputs.every(isSame) ? addressOf(olds, news) : undefined,
     },
   });
+}
+
+/**
+ * Announces the address of a key that `create` or `update` has written, unless `diff` has predicted one. The Secret then
+ * stores the value that the next update will announce. Any other value would cost that update a checkpoint.
+ *
+ * A saved plan allows any value here, because its preview did not know the key.
+ */
+export function announceWrittenKey<Result extends { readonly outs?: object }>(
+  record: AccessRecord,
+  inputs: KeyInputs,
+  result: Result,
+): Result {
+  const { change, address } = record.plan ?? {};
+  record.expect({
+    plan: { change, address: address ?? addressOf(plainProperties({ ...result.outs }), inputs) },
+  });
+  return result;
+}
+
+function addressOf(outputs: KeyInputs, inputs: KeyInputs): KeyPlan["address"] {
+  return loginAddress(outputs) ?? publicAddress(outputs, inputs);
 }
 
 /** The limits of its calls have no effect on a key. */

@@ -124,7 +124,10 @@ export type LoginAddress = Readonly<Record<"PGHOST" | "PGPORT" | "PGDATABASE", s
 export interface KeyPlan {
   /** `kept`: the access is updated in place, with the same key and buckets. Absent if it is unchanged, or in doubt. */
   readonly change: "replaced" | "otherBuckets" | "kept" | undefined;
-  /** The address of the stored key, unless it changes. A store's address is also absent if it is secret. */
+  /**
+   * The address of the stored key unless it changes, or else of the key that this run has written.
+   * A store's address is absent if it is secret.
+   */
   readonly address: KeyAddress | LoginAddress | undefined;
 }
 

@@ -10,7 +10,7 @@ import { withSteps } from "../../pulumi/operations";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { identifyAccess } from "../../run/resource-id";
-import { announceToSecret, requireRightsToRestart } from "../app-key";
+import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
 import { requireSameCluster, requireSecretTarget } from "../secret-target";
@@ -60,18 +60,20 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
         await requireSecretTarget(ctx, history);
         await requireRestorableSecret(ctx, history);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
-        return store.write(undefined, inputs, history.options, () =>
+        const result = await store.write(undefined, inputs, history.options, () =>
           inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
         );
+        return announceWrittenKey(ctx.accesses.at(history), inputs, result);
       }),
 
     update: (_id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireSameCluster(ctx, history, notesIn(olds)?.secrets[0]);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
-        return store.write(olds, news, history.options, () =>
+        const result = await store.write(olds, news, history.options, () =>
           revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
         );
+        return announceWrittenKey(ctx.accesses.at(history), news, result);
       }),
 
     async read(id, olds) {

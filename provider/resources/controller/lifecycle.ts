@@ -38,7 +38,7 @@ import { secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/planning/rotation";
 import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
-import { announceToSecret, requireRightsToRestart } from "../app-key";
+import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
 import { requireOtherKey } from "../same-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
@@ -97,12 +97,14 @@ export function controlledProvider(
     create: (inputs, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(inputs, history);
-        return lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+        const result = await lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+        return announceWrittenKey(recordOf(ctx, model, inputs, history), inputs, result);
       }),
     update: (id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(news, history);
-        return { outs: await lifecycle.update(id, olds, news) };
+        const outs = await lifecycle.update(id, olds, news);
+        return announceWrittenKey(recordOf(ctx, model, news, history), news, { outs });
       }),
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
     async delete(_id, state, step) {
