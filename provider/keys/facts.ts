@@ -23,6 +23,7 @@ import {
 } from "./known-secrets";
 import { awaitsAdoption, lacksNewKey, readSecret, type LiveSecret } from "./live-secret";
 import { overwriteTime, periodOfRevertedKey, type KeyPeriod } from "./periods";
+import { lastPodCount } from "./pod-list";
 import { isRecordedAsRevoked } from "./revoked-keys";
 import { isRunning, listSecretUsers, type SecretUser } from "./secret-users";
 import {
@@ -69,6 +70,8 @@ export interface GatheredFacts extends RevokeFacts {
   readonly restartMode?: RestartMode;
   /** The Secret records that an earlier run has revoked the key. */
   readonly wasRevoked?: boolean;
+  /** The number of Pods in the Secret's namespace, which sets the pace of a wait. */
+  readonly podCount?: number;
 }
 
 /** Gathers the facts about a key that a rotation, a move or a removal is about to revoke. */
@@ -188,7 +191,9 @@ async function withCluster(
 ): Promise<GatheredFacts> {
   const target = facts.secret?.kubernetes ?? {};
   try {
-    return { ...facts, ...(await read(await ctx.clusters.connect(target))) };
+    const client = await ctx.clusters.connect(target);
+    const found = await read(client);
+    return { ...facts, ...found, podCount: lastPodCount(client, facts.secret?.namespace ?? "") };
   } catch (error) {
     if (!(error instanceof CosiError)) throw error;
     const wasNeverReached = ctx.clusters.isUnreachable(target);

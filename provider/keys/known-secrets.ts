@@ -2,7 +2,7 @@
 import type { KubernetesClient } from "../kubernetes/client";
 import { KubernetesError } from "../kubernetes/kubernetes-error";
 import { formerSecretsAnnotation } from "../kubernetes/names";
-import { pathOf } from "../kubernetes/object";
+import { pathOf, type KubernetesObject } from "../kubernetes/object";
 import { ownerAnnotation, resourceAnnotation } from "../kubernetes/ownership";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
@@ -100,7 +100,9 @@ export async function listUsersOfDeletedSecrets(
   known: readonly UsedSecret[],
 ): Promise<UsedSecret[]> {
   const found: UsedSecret[] = [];
-  for (const name of await listUsedSecrets(client, namespace)) {
+  // Each name costs another list of all Pods.
+  const isTerminating = ({ metadata }: KubernetesObject) => metadata.deletionTimestamp !== undefined;
+  for (const name of await listUsedSecrets(client, namespace, isTerminating)) {
     const secret = { kubernetes, namespace, name };
     if (known.some((one) => pathOf(one.secret) === pathOf(secret))) continue;
     const former = await readFormerSecret(client, secret).catch(unlessForbidden);

@@ -3,7 +3,6 @@
  * data also marks the Secret with annotations, which stay until that wait has succeeded. If the update fails or is
  * killed, a later call or run finds the mark and continues the restart (DATA-016).
  */
-import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
 import type { KubernetesClient } from "../kubernetes/client";
 import { RejectedError } from "../kubernetes/kubernetes-error";
@@ -12,6 +11,7 @@ import { replicasOf, rollingKinds } from "../kubernetes/workloads";
 import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError, withCode } from "../util/errors";
+import { lastPodCount, pauseUntilPoll } from "./pod-list";
 import {
   isRestartedFor,
   restartOldPods,
@@ -31,7 +31,6 @@ const availableAnnotation = "pulumi-cosi/available-before";
 /** Present if the restart must leave out the workloads that it would interrupt. */
 const cautionAnnotation = "pulumi-cosi/restart-without-downtime";
 
-const pollMs = 1000;
 /** An operator may revert our restart. So every restart is watched for at least this long, and repeated if necessary. */
 const operatorDelayMs = 2000;
 
@@ -195,7 +194,7 @@ async function watchRestart(ctx: RunContext, restart: PendingRestart, wait?: Res
     wait !== undefined && limitsOf(wait.rotation, elapsed, process.env[waitVariable]).mayWait;
   const progress = new Progress(ctx.log);
   for (let isFirst = true; ; isFirst = false) {
-    if (!isFirst) await pause(pollMs);
+    if (!isFirst) await pauseUntilPoll(lastPodCount(restart.client, restart.secret.namespace));
     const hasTime = mayWait(Date.now() - (wait?.startedAt ?? start));
     let unavailable: Unavailable[];
     try {

@@ -1,5 +1,4 @@
 // The only place that acts on decision.ts: it waits for Pods, reports the result, and permits the revoke.
-import { setTimeout as pause } from "node:timers/promises";
 import { Progress, wholeSeconds } from "../driver/progress";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
@@ -30,14 +29,13 @@ import {
 } from "./messages";
 import { periodOfHiddenKey } from "./periods";
 import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
+import { pauseUntilPoll } from "./pod-list";
 import { markLeftBehind } from "./replaced-entries";
 import { isFailedRestart, restartOldPods, workloadName } from "./restart";
 import { recordRevokedKeys } from "./revoked-keys";
 import type { SecretUser } from "./secret-users";
 import { failsForHolders, listingOf, restartScopeOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
-
-const pollMs = 1000;
 
 /** Only this module can create a permit, and every function that sends a revoke requires one. So no revoke skips the decision. */
 const permit = Symbol("revoke");
@@ -374,6 +372,6 @@ async function settle(
     if (decision.action !== "wait") return [decision, { ...facts, hasWaited: !isFirst }];
     const line = waitingLine(decision.reason, facts, { access, elapsedMs: elapsed, isFirst });
     progress[isFirst ? "reportNow" : "report"](elapsed, line);
-    await pause(pollMs);
+    await pauseUntilPoll(facts.podCount);
   }
 }

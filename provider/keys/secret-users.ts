@@ -3,9 +3,10 @@ import { backupOf, ownedKeys } from "../kubernetes/adoption";
 import type { KubernetesClient } from "../kubernetes/client";
 import { fieldAt, listAt, stringAt, stringsAt } from "../kubernetes/fields";
 import { keylessEntriesOf } from "../kubernetes/keyless-entries";
-import { podKind, secretKind, type KubernetesObject } from "../kubernetes/object";
+import { secretKind, type KubernetesObject } from "../kubernetes/object";
 import { workloadReader, type Workload } from "../kubernetes/workloads";
 import { parseTime } from "./key-times";
+import { listPods } from "./pod-list";
 
 /** A Pod that reads a Secret and has not finished. Times are in milliseconds since the epoch. */
 export interface SecretUser {
@@ -100,13 +101,13 @@ function readsFrom(secretName: string, otherKeys: readonly unknown[]): (referenc
     name === secretName && (keys.length === 0 || keys.some((key) => !otherKeys.includes(key)));
 }
 
-/** The names of the Secrets that the Pods of a namespace use. */
-export async function listUsedSecrets(client: KubernetesClient, namespace: string): Promise<string[]> {
-  return [...new Set((await listPods(client, namespace)).flatMap(usedSecretsOf))];
-}
-
-function listPods(client: KubernetesClient, namespace: string): Promise<readonly KubernetesObject[]> {
-  return client.list(podKind, { namespace, fieldSelector: "status.phase!=Succeeded,status.phase!=Failed" });
+/** The names of the Secrets that the Pods of a namespace use. @param counts Selects the Pods. */
+export async function listUsedSecrets(
+  client: KubernetesClient,
+  namespace: string,
+  counts: (pod: KubernetesObject) => boolean = () => true,
+): Promise<string[]> {
+  return [...new Set((await listPods(client, namespace)).filter(counts).flatMap(usedSecretsOf))];
 }
 
 export function usedSecretsOf(pod: KubernetesObject): string[] {

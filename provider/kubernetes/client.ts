@@ -1,3 +1,4 @@
+import { setTimeout as pause } from "node:timers/promises";
 import { canonical, isRecord, readRecord } from "../util/values";
 import type { ExecStream } from "./exec-stream";
 import { listAt, fieldAt, stringAt } from "./fields";
@@ -47,6 +48,9 @@ export interface DeletePreconditions {
 
 const mergePatch = "application/merge-patch+json";
 const pageSize = 500;
+/** A list of several pages first waits for other callers, for about as long as it takes itself. */
+const gatherMsPerObject = 0.1;
+const maxGatherMs = 1000;
 /** Enough for 1,000 claims with their accesses, about 5 MB. */
 const maxCachedWrites = 4000;
 
@@ -57,7 +61,12 @@ export class KubernetesClient {
   readonly #transport: Transport;
   /** JSON of recently written objects by path, oldest first. */
   readonly #written = new Map<string, string>();
-  readonly #lists = new SharedReads<readonly KubernetesObject[]>();
+  readonly #lists = new SharedReads<readonly KubernetesObject[]>((key) => {
+    const length = this.#lengths.get(key) ?? 0;
+    return length > pageSize ? pause(Math.min(length * gatherMsPerObject, maxGatherMs)) : undefined;
+  });
+  /** The length of the last result of each list. */
+  readonly #lengths = new Map<string, number>();
   /** The kinds and fields whose selector the server has rejected. */
   readonly #unselectable = new Set<string>();
   readonly #lookups = new Map<string, Promise<unknown>>();
@@ -216,11 +225,19 @@ export class KubernetesClient {
     return response === undefined || response["kind"] === "Status" ? undefined : asObject(response);
   }
 
-  /** Lists all pages. An unknown kind has no objects. Concurrent identical calls share a request. */
+  /** Lists all pages. An unknown kind has no objects. Concurrent identical calls share a list that begins after them. */
   list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
-    const { namespace, fieldSelector, labelSelector, limit, fields, requiresKind } = options;
-    const key = canonical([kind, namespace, fieldSelector, labelSelector, limit, fields, requiresKind]);
-    return this.#lists.get(key, () => this.#listAll(kind, options));
+    const key = listKey(kind, options);
+    return this.#lists.get(key, async () => {
+      const found = await this.#listAll(kind, options);
+      this.#lengths.set(key, found.length);
+      return found;
+    });
+  }
+
+  /** The number of objects that {@link list} last returned for these arguments, or 0. */
+  lastLength(kind: KubernetesKind, options: ListOptions): number {
+    return this.#lengths.get(listKey(kind, options)) ?? 0;
   }
 
   /**
@@ -434,6 +451,11 @@ async function readClusterUid(client: KubernetesClient): Promise<string | null> 
 
 function writeQuery(dryRun: boolean, fieldManager = defaultFieldManager): Record<string, string> {
   return { fieldManager, ...(dryRun ? { dryRun: "All" } : {}) };
+}
+
+function listKey(kind: KubernetesKind, options: ListOptions): string {
+  const { namespace, fieldSelector, labelSelector, limit, fields, requiresKind } = options;
+  return canonical([kind, namespace, fieldSelector, labelSelector, limit, fields, requiresKind]);
 }
 
 function listPath({ apiVersion, plural }: KubernetesKind, namespace: string | null = null): string {

@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import { createServer, type Server } from "node:http";
+import fc from "fast-check";
 import { KubernetesClient } from "../../../provider/kubernetes/client";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { SharedReads } from "../../../provider/kubernetes/shared-reads";
+import { errorText } from "../../../provider/util/error-text";
 import { kubeconfigOf } from "../../support/kubeconfig";
 import { openTransport } from "../../../provider/kubernetes/transport";
 import { ctx } from "../../support/run";
@@ -39,7 +41,7 @@ describe("shared reads", () => {
 
   beforeEach(() => {
     reader = new Reader();
-    reads = new SharedReads();
+    reads = new SharedReads(() => undefined);
   });
 
   it("batch callers that arrive during a read into the next read", async () => {
@@ -73,6 +75,68 @@ describe("shared reads", () => {
     await failed;
     await reader.end(2);
     assert.deepEqual(await Promise.all(others), [2, 2]);
+  });
+
+  it("wait for more callers before a read, also before one that was queued", async () => {
+    const delays = new Reader();
+    reads = new SharedReads(async (key) => {
+      assert.equal(key, "one");
+      await delays.read();
+    });
+    const first = Promise.all([get(), get()]);
+    assert.equal(reader.count, 0);
+    await delays.end(1);
+    const during = get();
+    assert.equal(delays.count, 1);
+    await reader.end(1);
+    const after = get();
+    assert.equal(reader.count, 1);
+    await delays.end(2);
+    await reader.end(2);
+    assert.deepEqual([await first, await during, await after], [[1, 1], 2, 2]);
+  });
+
+  it("never give a caller a read that began before its call, and never overlap", async () => {
+    const event = fc.constantFrom("call", "end", "fail", "endDelay", "toggleDelay", "microtask", "turn");
+    await fc.assert(
+      fc.asyncProperty(fc.array(event, { maxLength: 40, size: "max" }), async (events) => {
+        const [own, delays] = [new Reader(), new Reader()];
+        let [isDelayed, ended, answered] = [false, 0, 0];
+        const shared = new SharedReads<number>(() =>
+          isDelayed ? delays.read().then(() => undefined) : undefined,
+        );
+        const calls: Promise<boolean>[] = [];
+        const call = async () => {
+          const begun = own.count;
+          const number = await shared
+            .get("one", own.read)
+            .catch((error: unknown) => Number(errorText(error)));
+          answered += 1;
+          return number > begun;
+        };
+        const end = (error?: Error) => {
+          assert.ok(own.count <= ended + 1, "Two reads overlap.");
+          ended = own.count;
+          void own.end(ended, error);
+        };
+        for (const next of events) {
+          if (next === "call") calls.push(call());
+          else if (next === "end") end();
+          else if (next === "fail") end(new Error(String(own.count)));
+          else if (next === "endDelay") void delays.end(delays.count);
+          else if (next === "toggleDelay") isDelayed = !isDelayed;
+          else await (next === "turn" ? new Promise(setImmediate) : Promise.resolve());
+        }
+        // At most one read is running and one is queued.
+        for (let step = 0; step < 4; step += 1) {
+          end();
+          await delays.end(delays.count);
+        }
+        assert.equal(answered, calls.length);
+        assert.ok((await Promise.all(calls)).every(Boolean));
+      }),
+      { numRuns: 300 },
+    );
   });
 
   it("are separate per key", async () => {
