@@ -1,54 +1,46 @@
-/** Measures what teams run every day on claims: `review` and `up --refresh`. docs/performance.md describes the method. */
-import * as fs from "node:fs";
+/** Measures what teams run every day, beside another release. docs/performance.md describes the method. */
 import * as path from "node:path";
 import { parseArgs } from "node:util";
 import { errorText } from "../../provider/util/error-text";
 import { Checkout } from "../../test/compat/support/checkout";
-import { measure, measureProgram } from "../measure/command";
-import { createStack, withoutCheckpoints } from "../measure/stack";
-import type { Parts } from "../measure/step";
-import { withServers } from "../parts/servers";
 import { toolBuilds } from "../report/tool-builds";
+import { preview } from "./preview";
+import { review } from "./review";
+import { rotations } from "./rotations";
+import { startup } from "./startup";
+import { unchanged } from "./unchanged";
 
-/** @returns The CPU seconds of the review of `n` new claims, and of an `up --refresh` that changes nothing. */
-async function measureCheckout(parts: Parts, checkout: Checkout, n: string): Promise<number[]> {
-  const stack = await createStack("claims", parts);
-  try {
-    const modules = path.join(stack.folder, "node_modules");
-    fs.unlinkSync(modules);
-    fs.symlinkSync(path.join(checkout.root, "node_modules"), modules);
-    const size = { BENCH_SIZE: n };
-    const PATH = [path.dirname(stack.environment.pulumi), stack.environment.env["PATH"]].join(path.delimiter);
-    const review = await measureProgram(stack, process.execPath, [checkout.bin("pulumi-cosi"), "review"], {
-      ...size,
-      PATH,
-    });
-    const up = ["up", "--yes", "--skip-preview"];
-    await measure(stack, up, { ...size, ...withoutCheckpoints });
-    const refresh = await measure(stack, [...up, "--refresh"], size);
-    return [review.cpuSeconds, refresh.cpuSeconds];
-  } finally {
-    await stack.remove();
-  }
+const scenarios = new Map(Object.entries({ startup, unchanged, preview, review, rotations }));
+
+const usage = `Usage: npm run bench:daily -- [--against <built checkout>] [--pulumi <other CLI>] [scenario[=size] ...]
+Scenarios: ${[...scenarios].map(([name, { defaultSize }]) => `${name}=${defaultSize}`).join(" ")}`;
+
+function parseScenario(text: string) {
+  const [, name = "", size] = /^(\w+)(?:=([1-9]\d*))?$/.exec(text) ?? [];
+  const scenario = scenarios.get(name);
+  if (scenario === undefined) throw new Error(usage);
+  return { name, scenario, size: Number(size ?? scenario.defaultSize) };
 }
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
-    options: { against: { type: "string" } },
+    options: { against: { type: "string" }, pulumi: { type: "string" } },
     allowPositionals: true,
   });
-  if (!positionals.every((n) => /^[1-9]\d*$/.test(n)))
-    throw new Error("Usage: npm run bench:daily -- [--against <built checkout>] [claims ...]");
-  const builds = {
-    "This checkout": Checkout.current,
-    ...(values.against !== undefined && { [values.against]: new Checkout(values.against) }),
+  const selected = (positionals.length === 0 ? [...scenarios.keys()] : positionals).map(parseScenario);
+  const other = values.against === undefined ? undefined : new Checkout(values.against);
+  const builds = [
+    { name: "This checkout", checkout: Checkout.current },
+    ...(other === undefined ? [] : [{ name: path.basename(other.root), checkout: other }]),
+  ];
+  const print = (cells: readonly (string | number)[]) => {
+    console.log(`| ${cells.join(" | ")} |`);
   };
-  console.log("| Claims | Build | `review`, CPU seconds | `up --refresh`, CPU seconds |\n|--:|---|--:|--:|");
-  for (const n of positionals.length === 0 ? ["10", "100"] : positionals) {
-    for (const [name, checkout] of Object.entries(builds)) {
-      const seconds = await withServers((parts) => measureCheckout(parts, checkout, n));
-      console.log(`| ${[n, name, ...seconds.map((each) => each.toFixed(1))].join(" | ")} |`);
-    }
+  for (const { name, scenario, size } of selected) {
+    console.log(`\n${name}\n`);
+    print(scenario.columns);
+    print(scenario.columns.map(() => "---"));
+    for await (const row of scenario.rows(size, { builds, pulumi: values.pulumi })) print(row);
   }
   console.log(`\n${await toolBuilds()}`);
 }

@@ -44,7 +44,7 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench:controller":
       return runScript("bench/controller/main.ts", args, root);
     case "bench:daily":
-      await provideTools(toolsOfBench(process.env));
+      await provideTools([...toolsOfBench(process.env), "minio"]);
       return runScript("bench/daily/main.ts", args, root);
     case "bench:pod":
       await provideTools([...toolsOfBench(process.env), "socat", "minio"]);
