@@ -116,13 +116,13 @@ function findData(all: readonly PlannedStep[], side: Side) {
   const newByUrn = new Map(all.filter(isNew).map((data) => [data.urn, data]));
   return (access: PlannedStep, name: string | undefined): PlannedStep | undefined => {
     const state = access[side];
-    const links = state?.links;
+    const dependsOn = state?.links.dependsOn ?? [];
     if (name !== undefined) {
       const named = byName.get(place(state, name)) ?? [];
-      return named.find(({ urn }) => links?.dependsOn.includes(urn)) ?? named[0];
+      return named.find(({ urn }) => dependsOn.includes(urn)) ?? named[0];
     }
     // A preview does not know the name of a new bucket.
-    const used = links?.dependsOn.flatMap((urn) => newByUrn.get(urn) ?? []) ?? [];
+    const used = dependsOn.flatMap((urn) => newByUrn.get(urn) ?? []);
     return used.find((data) => declaredUrn(data) === declaredUrn(access)) ?? used[0];
   };
 }
@@ -143,6 +143,7 @@ function isRemoved({ op }: PlannedStep): boolean {
 /** A hidden policy may be `Retain`. A bucket that was never ready, or that the store has lost, has no data to leave. */
 function isRetained(data: PlannedStep, deleted: ReadonlySet<string>): boolean {
   const { before } = data;
+  // Equivalent mutant: `before === undefined` to `false`, because a removed resource always has a state.
   if (before === undefined || before.outputs["bucketMissing"] === true || before.outputs["ready"] === false)
     return false;
   return retainingOption(before, deleted) !== undefined || stepOutcome(data, before) !== "deleted";

@@ -134,6 +134,14 @@ describe("review of a Secret that switches to other data", () => {
     it("has got another name from its object is found by that name", () => {
       const old = removed("old", {}, { outputs: { objectName: "stored" } });
       assert.deepEqual(left(old, created(), key(on("stored"))), leavesOld);
+      const replacing = bucket(
+        "replace",
+        "photos",
+        { name: "old" },
+        { name: "new" },
+        { outputs: { objectName: "stored" } },
+      );
+      assert.deepEqual(left(replacing, key(on("stored"))), leavesOld);
     });
 
     it("has the name of another one is found by its dependency", () => {
@@ -192,6 +200,11 @@ describe("review of a Secret that switches to other data", () => {
         left(main, replaced("logs", "old", { name: "new", existingBucketId: "copy" }), reads),
         [],
       );
+    });
+
+    it("also reports it if the preview does not show the key's former first bucket", () => {
+      const reads = key(on("absent", "old"), on("main", "new"));
+      assert.deepEqual(left(main, replaced("logs", "old", { name: "new" }), reads), leavesOld);
     });
 
     it("passes one that is removed, or whose key is removed", () => {
@@ -269,12 +282,16 @@ describe("review of a Secret that switches to other data", () => {
         { deploymentId: "old", deletionPolicy: "Retain" },
       );
       const access = step("replace", type("DeploymentAccess"), "web", login("old"), login("new"));
-      assert.deepEqual(left(retained, access), leavesOld);
+      const inApp = withStates(access, {
+        urn: access.urn.replace("::shop::", "::shop::cosi:index:AppDatabase$"),
+      });
+      assert.deepEqual(left(retained, inApp), leavesOld);
     });
 
     it("passes the same database, one that was never created, and a deployment of another kind", () => {
       for (const unmoved of [
         database("update", { name: "new" }),
+        database("delete", {}),
         database("replace", { name: "old" }),
         database("replace", {
           driver: { ...driver, seed: "other", endpoint: "unix:///other" },

@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 
 const error = (code: string, message = "") =>
@@ -38,7 +38,7 @@ interface FakeListingStore {
   /** The key of each request. */
   requests: string[];
   /** Chooses another response than the one that the key's ID names. */
-  override: (key: string, path: string) => Response | undefined;
+  override: (key: string, request: IncomingMessage) => Response | undefined;
 }
 
 /** A fake store for the tests of one suite. It only answers listings, and a key's ID names the response that it gets. */
@@ -47,7 +47,7 @@ export function useFakeListingStore(): FakeListingStore {
   const server = createServer((request, response) => {
     const key = /Credential=(\w+)/.exec(request.headers.authorization ?? "")?.[1] ?? "";
     store.requests.push(key);
-    const [status, body] = responses[store.override(key, request.url ?? "") ?? (key as Response)];
+    const [status, body] = responses[store.override(key, request) ?? (key as Response)];
     if (status === 0) response.destroy();
     else response.writeHead(status).end(body);
   });

@@ -1,6 +1,7 @@
 // Which keys are tried, and which old key each is compared with. adopted-key-trial.test.ts goes through the provider.
 import assert from "node:assert/strict";
 import { unknownValue } from "@pulumi/pulumi/runtime";
+import { ExtensionServiceService } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { storeScope } from "../../../../provider/driver/call/store-scope";
 import { adoptedAnnotation } from "../../../../provider/kubernetes/adoption";
 import type { KubernetesClient } from "../../../../provider/kubernetes/client";
@@ -13,6 +14,7 @@ import {
 import type { CheckedInputs } from "../../../../provider/resources/bucket-access/inputs";
 import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
 import { errorWith } from "../../../support/errors";
+import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
 import { useFakeListingStore, type Response } from "../../../support/stores/fake-listing-store";
@@ -183,7 +185,7 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
 
     it("on the new bucket if that is known, and otherwise on the old one", async () => {
       const paths: string[] = [];
-      store.override = (_key, path) => void paths.push(path.split(/[/?]/)[1] ?? "");
+      store.override = (_key, { url = "" }) => void paths.push(url.split(/[/?]/)[1] ?? "");
       for (const bucketId of ["scans", unknownValue])
         await tried(() => before(old(), access("narrow", { bucketId })));
       assert.deepEqual(paths, ["scans", "photos"]);
@@ -208,7 +210,26 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
     assert.deepEqual(key?.parts, ["malformedForR2", "a-secret"]);
     await assert.rejects(key.requireAccepted("It stays.", ["works", "old"]), succeedsWithOldKey);
     const existingAccount = { ...account("works"), accessSecretKey: unknownValue };
-    for (const inputs of [access(undefined), access(undefined, { existingAccount })])
-      assert.equal(adoptedKeyOf(ctx, inputs), undefined);
+    for (const inputs of [undefined, existingAccount, { accessKeyId: "id" }, { accessSecretKey: "a-secret" }])
+      assert.equal(adoptedKeyOf(ctx, access(undefined, { existingAccount: inputs })), undefined);
+  });
+
+  it("is signed for the region that a fake driver reports, as is the old key", async () => {
+    const { fake } = new StoringDriver();
+    const { getCapabilities } = ExtensionServiceService;
+    const reply = { capabilities: [], endpoint: "", region: "eu-7" };
+    await fake.on(getCapabilities.path, () => getCapabilities.responseSerialize(reply)).start();
+    try {
+      store.override = (_key, { headers }) =>
+        headers.authorization?.includes("/eu-7/") === true ? undefined : "narrow";
+      const inputs = { defaultRegion: undefined, driver: driver({ endpoint: fake.endpoint }) };
+      const key = adoptedKeyOf(ctx, access("malformedForR2", inputs));
+      await assert.rejects(
+        async () => key?.requireAccepted("It stays.", ["works", "old"]),
+        succeedsWithOldKey,
+      );
+    } finally {
+      fake.stop();
+    }
   });
 });

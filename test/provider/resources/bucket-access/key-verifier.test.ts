@@ -17,7 +17,8 @@ describe("the trial of a key, with a fake store", () => {
   const store = useFakeListingStore();
   const off = { PULUMI_COSI_VERIFY_CREDENTIALS: "false" };
   const writeOnly = { parameters: { accessMode: "wo" } };
-  const patient = { retryBudgetSeconds: 1000 };
+  const patient = { retryBudgetSeconds: 3 };
+  const unlimited = { retryBudgetSeconds: undefined };
   let progress: string[];
 
   function begin(): void {
@@ -128,7 +129,7 @@ describe("the trial of a key, with a fake store", () => {
         ["reset", false],
         ["unknown", true],
       ] as const) {
-        store.override = (_key, path) => (path.startsWith("/first") ? first : undefined);
+        store.override = (_key, { url = "" }) => (url.startsWith("/first") ? first : undefined);
         assert.equal(await verifier("works", {}, { endpointOverride }).isRejected(), isRejected);
       }
     });
@@ -174,7 +175,6 @@ describe("the trial of a key, with a fake store", () => {
         [await granted("works", undefined, {}, patient), store.requests.length],
         [[undefined], 3],
       );
-      const unlimited = { retryBudgetSeconds: undefined };
       assert.equal(await secondsOf(() => assert.rejects(granted("unknown", undefined, {}, unlimited))), 30);
     });
   });
@@ -208,7 +208,7 @@ describe("the trial of a key, with a fake store", () => {
 
     it("repeats a rejection only if the grant is recent", async () => {
       for (const [grantedAt, isRejected] of [
-        [ago(5), false],
+        [ago(0), false],
         [ago(60), true],
         [null, true],
       ] as const) {
@@ -217,13 +217,13 @@ describe("the trial of a key, with a fake store", () => {
       }
       store.requests = [];
       assert.deepEqual(
-        [await verifier("works", patient).isRejected(ago(5)), store.requests],
+        [await verifier("works", patient).isRejected(ago(0)), store.requests],
         [false, ["works"]],
       );
     });
 
     it("waits no longer for a grant that a wrong clock has dated later", async () => {
-      assert.equal(await secondsOf(() => verifier("unknown", patient).isRejected(ago(-100))), 30);
+      assert.equal(await secondsOf(() => verifier("unknown", unlimited).isRejected(ago(-100))), 30);
     });
   });
 
@@ -275,7 +275,7 @@ describe("the trial of a key, with a fake store", () => {
       inTurn("unknown", "unknown");
       assert.equal(await rejection(verifier("works", patient)), undefined);
       assert.deepEqual(progress, [
-        "access web: waiting up to 90 s for the store to accept the key in existingAccount",
+        "access web: waiting up to 3 s for the store to accept the key in existingAccount",
       ]);
     });
 
@@ -289,7 +289,7 @@ describe("the trial of a key, with a fake store", () => {
     });
 
     it("gives up after 90 seconds", async () => {
-      assert.equal(await secondsOf(() => rejection(verifier("unknown", patient))), 90);
+      assert.equal(await secondsOf(() => rejection(verifier("unknown", unlimited))), 90);
     });
   });
 });
