@@ -45,17 +45,22 @@ export async function checkData(
 
 /** @returns True if the plugin has to check the resource's consumers when they are registered. */
 async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
-  const { urns, consumers, secrets, isIncomplete = false, isInPlugin = false } = data.outline;
+  const { urns, consumers, secrets, withUnknownAlias = [], isInPlugin = false } = data.outline;
   const own = data.secretName === undefined ? [] : [{ name: data.secretName }];
-  if (isIncomplete || (consumers.length + secrets.length + own.length === 0 && !isInPlugin)) return false;
-  const graph = (await ctx.state.read())?.data();
-  if (graph === undefined) {
-    const text = `skipped the check that no application moves to this new, empty ${data.noun}, because ${ctx.state.failure}.`;
+  if (consumers.length + secrets.length + own.length === 0 && !isInPlugin) return false;
+  const skip = (cause: string | undefined) => {
+    const text = `skipped the check that no application moves to this new, empty ${data.noun}, because ${cause}.`;
     ctx.log.warn("resource", describeUrn(urns[0] ?? ""), text);
     return data.exists;
-  }
+  };
+  const graph = (await ctx.state.read())?.data();
+  if (graph === undefined) return skip(ctx.state.failure);
   // It is being replaced, which `diff` has decided, or the user has asked for that with a flag.
   if (!data.exists && urns.some((urn) => graph.hasData(urn))) return false;
+  // An alias has no effect once its resource is in the state, and Pulumi has already resolved this resource's own.
+  const mayBeRenamed = withUnknownAlias.some((urn) => urn !== urns[0] && !graph.hasData(urn));
+  if (mayBeRenamed && graph.all().some((old) => wouldLeave(ctx, graph, data, old)))
+    return skip("another new resource has an alias that is secret or not known yet");
   rejectMove(ctx, graph, data, { consumers, secrets: [...secrets, ...own] });
   const isUnchecked = isInPlugin && graph.all().some((old) => wouldLeave(ctx, graph, data, old));
   if (isUnchecked) ctx.moves.recordUnchecked(data);
@@ -181,6 +186,8 @@ export interface EmptyReplacement {
   readonly old: readonly [string, ...unknown[]];
   /** The name of the new data, if it is known in advance. */
   readonly name: string | null | undefined;
+  /** The resource would adopt data of that name. */
+  readonly mayExist?: boolean;
   /** The resource's name in the program, followed by its name in the state. */
   readonly resourceNames: readonly [string, ...string[]];
   /** The edit with which the resource keeps its data through the change, as an instruction. */
@@ -191,10 +198,12 @@ export interface EmptyReplacement {
 export function rejectEmptyReplacement({ moves }: RunContext, replacement: EmptyReplacement): void {
   const { subject, noun, causes, old, name, resourceNames, adoption } = replacement;
   if (moves.wasLeft(name) || moves.leaveData.accepts(old, [name, ...resourceNames])) return;
+  const target =
+    replacement.mayExist === true ? `${name}, which is created empty unless it exists` : "a new, empty one";
   const isDistinct = typeof name === "string" && !isUnknown(name) && !old.includes(name);
   throw new CosiError(
     "DataLeftBehind",
-    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to a new, empty one. ` +
+    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to ${target}. ` +
       `No data is copied. To keep using the data, revert the change${adoption === undefined ? "" : `, or ${adoption}`}. ` +
       moves.leaveData.advice(old[0], isDistinct ? name : resourceNames[0]),
   );

@@ -19,8 +19,8 @@ export interface Outline {
   readonly leaveData?: string | undefined;
   /** The {@link fingerprint}s of all data that the program has declared so far, without separators. */
   readonly declared: string;
-  /** The program has data with an alias that is not known yet, so it may still declare anything. */
-  readonly isIncomplete?: boolean;
+  /** The URNs of the data with an alias that is not known yet. One that is itself not known is empty. */
+  readonly withUnknownAlias?: readonly string[];
   /** It is declared after the program's first resources, for example in an `apply`, or in a component package. */
   readonly isLate?: boolean;
   /** The plugin has declared it, and sees its consumers only when they are registered. */

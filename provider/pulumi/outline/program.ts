@@ -20,7 +20,7 @@ const { setImmediate: nextTurn } = timers;
 interface Wave {
   readonly isLate: boolean;
   readonly ended: Promise<Peek>;
-  declared?: Promise<Pick<Outline, "declared" | "isIncomplete">>;
+  declared?: Promise<Pick<Outline, "declared" | "withUnknownAlias">>;
 }
 
 interface SecretInputs {
@@ -114,10 +114,12 @@ class Program {
     return [...reached].slice(1);
   }
 
-  async #declared(peek: Peek): Promise<Pick<Outline, "declared" | "isIncomplete">> {
+  async #declared(peek: Peek): Promise<Pick<Outline, "declared" | "withUnknownAlias">> {
+    const withUnknownAlias: string[] = [];
     const all = await Promise.all(
       [...this.#data].map(async ([data, adopted]) => {
         const [urns, id] = await Promise.all([this.#urns.urnsOf(data, peek), peek(adopted)]);
+        if (urns.includes(undefined)) withUnknownAlias.push(urns[0] ?? "");
         return [
           ...urns.map((urn) => urn && fingerprint("urn", urn)),
           fingerprint("name", splitUrn(urns[0] ?? "::")[1]),
@@ -125,7 +127,7 @@ class Program {
         ];
       }),
     );
-    return { declared: all.flat().join(""), isIncomplete: all.flat().includes(undefined) };
+    return { declared: all.flat().join(""), withUnknownAlias };
   }
 }
 

@@ -174,6 +174,15 @@ describe("an update that would move an application to an empty bucket, on fakes 
       assert.deepEqual(await store().buckets(), [await bucketIn("photos")]);
     });
 
+    it("although another bucket has a secret alias", async () => {
+      const program = (name: string) => [
+        script(`app("logs", {}, { aliases: [{ name: pulumi.secret("former") }] });
+          app("${name}", { secretName: "photos" });`),
+      ];
+      await deploy(program("photos"));
+      assert.match(await stopOf(program("pictures")), /Secret staging\/photos would move/);
+    });
+
     it("of a bucket that is declared in an apply", async () => {
       const program = (name: string) => [
         script(`const envFrom = driver.seed.apply(() => app("${name}", { secretName: "photos" }).envFrom);

@@ -227,16 +227,24 @@ describe("the check of new data [DATA-019]", () => {
     });
 
   it("reads no state for an existing resource, adopted data, or an outline that shows nothing", async () => {
-    const updates: Update[] = [
-      { notes: {} },
-      { data: "adopted" },
-      { outline: { consumers: [] } },
-      { outline: { isIncomplete: true } },
-    ];
+    const updates: Update[] = [{ notes: {} }, { data: "adopted" }, { outline: { consumers: [] } }];
     for (const update of updates) {
       const { notes, log, reads } = await check(update);
       assert.deepEqual([notes, log, reads], [{}, [], 0]);
     }
+  });
+
+  it("is skipped with a warning only while an unknown alias of another new resource may name the old data", async () => {
+    const state = [...stored("photos"), ...stored("logs"), workload(app("photos"))];
+    const withUnknown = (...names: string[]) => ({ withUnknownAlias: names.map(app) });
+    const skipped = await check({ state, outline: withUnknown("logs", "archive") });
+    assert.equal(skipped.error, undefined);
+    assert.match(skipped.log.join(), /skipped the check .* alias that is secret or not known yet/);
+    for (const name of ["logs", "pictures"])
+      assert.notEqual((await check({ state, outline: withUnknown(name) })).error, undefined, name);
+    const declared = fingerprint("urn", app("photos"));
+    const idle = await check({ outline: { ...withUnknown("archive"), declared } });
+    assert.deepEqual([idle.error, idle.log], [undefined, []]);
   });
 
   it("leaves the consumers to the plugin only if other data may be left, and advises a revert in an update", async () => {
