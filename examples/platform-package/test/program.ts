@@ -1,3 +1,4 @@
+import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { setMocks } from "pulumi-cosi/testing";
 
@@ -15,7 +16,7 @@ export interface ProgramRun<Result> {
   readonly result: Result;
 }
 
-/** Runs a program without engine, driver and cluster. */
+/** Runs a program without engine, driver and cluster. Throws if an input is invalid. */
 export async function run<Result>(program: () => Result): Promise<ProgramRun<Result>> {
   const registered: Registered[] = [];
   const options = new Map<string, pulumi.ResourceOptions>();
@@ -26,15 +27,25 @@ export async function run<Result>(program: () => Result): Promise<ProgramRun<Res
     },
   });
   let made: { readonly result: Result } | undefined;
-  await pulumi.runtime.runInPulumiStack(() => {
-    pulumi.runtime.registerStackTransformation(({ type, name, opts }) => {
-      options.set(`${type}::${name}`, opts);
-      return undefined;
+  // Pulumi reports a rejected resource only as an unhandled rejection, which Mocha can ignore.
+  const failures: unknown[] = [];
+  const note = (error: unknown) => failures.push(error);
+  process.on("unhandledRejection", note);
+  try {
+    await pulumi.runtime.runInPulumiStack(() => {
+      pulumi.runtime.registerStackTransformation(({ type, name, opts }) => {
+        options.set(`${type}::${name}`, opts);
+        return undefined;
+      });
+      made = { result: program() };
+      return Promise.resolve();
     });
-    made = { result: program() };
-    return Promise.resolve();
-  });
-  await pulumi.runtime.disconnect();
+    await pulumi.runtime.disconnect();
+    await setImmediate();
+  } finally {
+    process.off("unhandledRejection", note);
+  }
+  if (failures.length > 0) throw failures[0];
   if (made === undefined) throw new Error("the program did not run");
   return { registered, options, ...made };
 }
