@@ -8,6 +8,7 @@ import { soonerInDocument } from "./expiry";
 import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
+import { quotaEffects } from "./quotas";
 import { dataId, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, isUnknown, knownProperties } from "./values";
 
@@ -59,15 +60,14 @@ export function parameterFindings(steps: readonly PlannedStep[]): Finding[] {
       if (step.op === "replace" || before === undefined || isFailedCreate(before)) return [];
       const isOpened = moreAnonymousAccess(step, steps) !== undefined;
       const object = dataId({ before, name: step.name });
-      return parameterEffects(
-        `bucket ${object}`,
-        withConfigOfClaim({ ...step, before }, steps),
-        isOpened,
-      ).map((effect) => ({
-        ...effect,
-        ...subjectOf(step, before),
-        object,
-      }));
+      const [subject, resent] = [`bucket ${object}`, withConfigOfClaim({ ...step, before }, steps)];
+      return [...parameterEffects(subject, resent, isOpened), ...quotaEffects(subject, resent)].map(
+        (effect) => ({
+          ...effect,
+          ...subjectOf(step, before),
+          object,
+        }),
+      );
     });
 }
 

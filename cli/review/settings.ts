@@ -1,6 +1,7 @@
 import { toList } from "../../provider/util/values";
 import type { Properties } from "../../policy/resources/properties";
 import { isWiderPolicy } from "../../policy/resources/wider-policy";
+import { isQuotaField, limitIn, tightening, type QuotaField } from "../../provider/contracts/extension/quota";
 import {
   type FieldWithRisk,
   type Risk,
@@ -12,10 +13,11 @@ import { daysText, soonerInSettings } from "./expiry";
 import type { Category, Effect, Finding } from "./finding";
 import { findBucketUsers } from "./ownership";
 import type { PlannedState, PlannedStep } from "./preview";
+import { parameterLimit, quotaCategory, quotaEffectText } from "./quotas";
 import { appliesSettings, dataId, subjectOf } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
-/** A bucket setting whose change can put existing data at risk or widen access to it. */
+/** A bucket setting whose change can put existing data at risk, widen access to it or stop uploads. */
 interface RiskySetting {
   readonly category: Category;
   readonly what: (bucket: string) => string;
@@ -26,7 +28,7 @@ interface RiskySetting {
 }
 
 /** Of the settings that publish objects, the others are reported as anonymous access. */
-type RiskyField = FieldWithRisk<Exclude<Risk, "publish">> | "policy";
+type RiskyField = FieldWithRisk<Exclude<Risk, "publish">> | "policy" | QuotaField;
 
 const riskySettings: Readonly<Record<RiskyField, RiskySetting>> = {
   lifecycleRules: {
@@ -66,7 +68,20 @@ const riskySettings: Readonly<Record<RiskyField, RiskySetting>> = {
     isRisky: (previous, next) =>
       containsHidden([previous, next]) || isWiderPolicy(readable(previous) ?? "", readable(next) ?? ""),
   },
+  maxSize: quotaSetting("maxSize"),
+  maxObjects: quotaSetting("maxObjects"),
 };
+
+function quotaSetting(field: QuotaField): RiskySetting {
+  const change = (previous: unknown, next: unknown) =>
+    tightening(field, limitIn(previous) ?? 0, limitIn(next) ?? 0);
+  return {
+    category: quotaCategory,
+    what: quotaEffectText,
+    isRisky: (previous, next) => isHidden(next) || change(previous, next) !== undefined,
+    change: (previous, next) => change(previous, next) ?? "",
+  };
+}
 
 /** Stands for a value in the store that neither the state nor the program shows. */
 const unseen = "[unknown]";
@@ -86,7 +101,7 @@ export function settingsFindings(steps: readonly PlannedStep[]): Finding[] {
     const object = dataId({ before: owner, name: step.name });
     return (Object.keys(riskySettings) as RiskyField[]).flatMap((key): Finding[] => {
       const { category, what, isRisky, change } = riskySettings[key];
-      const path = `settings.${key}`;
+      const path = pathOf(key);
       const declared = declaredValue(after?.inputs, key);
       // Only an update removes a setting, and only one that no other resource declares.
       const isRemoved =
@@ -129,10 +144,14 @@ export function flagEffects(subject: string, before: PlannedState, after: Planne
   });
 }
 
+function pathOf(key: RiskyField): string {
+  return isQuotaField(key) ? `settings.quota.${key}` : `settings.${key}`;
+}
+
 /** `publicRead` also replaces the policy. Its own statement is reported as anonymous access. */
 function declaredValue(properties: unknown, key: RiskyField): unknown {
   const hasPolicy = key === "policy" && hiddenOrValue(properties, "settings.publicRead") !== undefined;
-  return hiddenOrValue(properties, `settings.${key}`) ?? (hasPolicy ? "" : undefined);
+  return hiddenOrValue(properties, pathOf(key)) ?? (hasPolicy ? "" : undefined);
 }
 
 function reasonFor(path: string, previous: unknown, next: unknown, change: RiskySetting["change"]): string {
@@ -185,6 +204,7 @@ function mayDiffer(state: Properties, key: RiskyField): boolean {
 
 /** The value that a setting has through the parameters. */
 function parameterValue(key: RiskyField, properties: Properties | undefined): unknown {
+  if (isQuotaField(key)) return parameterLimit(key, properties) ?? unseen;
   if (key === "policy") return hiddenOrValue(properties, "parameters.bucketPolicy");
   return key === "emptyOnDelete" ? flagAt(properties, "parameters.emptyOnDelete") : undefined;
 }

@@ -27,6 +27,17 @@ for (const [language, typeOf] of Object.entries(languages)) {
     const update = (was: unknown, is: unknown) => step("update", bucket, "b", resent(was), resent(is));
     const foundBy = (was: unknown, is: unknown): string[] => found(update(was, is));
 
+    it("names a new or lower quota, by the strictest of its two keys", () => {
+      const [finding] = findingsOf(update({ maxSize: "10Gi" }, { maxSize: "10Gi", bucketMaxSize: "1Gi" }));
+      assert.deepEqual(
+        [finding?.category, finding?.why],
+        ["quota-tightened", "its quota changed (10Gi → 1Gi)"],
+      );
+      assert.deepEqual(foundBy({}, { maxObjects: "5" }), ["quota-tightened Bucket b"]);
+      assert.deepEqual(foundBy({ maxSize: "1Gi" }, { maxSize: "2Gi" }), []);
+      assert.deepEqual(foundBy({ maxSize: "1Gi" }, { maxSize: "" }), []);
+    });
+
     it("may delete objects if the lifecycle rules change", () => {
       const lifecycle = (bucketLifecycle: unknown) => ({ bucketLifecycle });
       const [finding] = findingsOf(update({}, lifecycle(rules(expiring))));
@@ -91,7 +102,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy({}, owned("somebody")), wider);
       assert.match(findingsOf(update({}, owned("some"))).at(0)?.what ?? "", /^user "some" gets full control/);
       assert.deepEqual(foundBy(owned("somebody"), owned("")), []);
-      assert.deepEqual(foundBy(owned("somebody"), { ...owned("somebody"), maxSize: "2G" }), []);
+      assert.deepEqual(foundBy(owned("somebody"), { ...owned("somebody"), maxSize: "" }), []);
     });
 
     it("widen access if the bucket policy is wider", () => {
@@ -109,7 +120,7 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(foundBy({}, given(policy({}))), wider);
       assert.deepEqual(foundBy(given(policy(everybody)), given(policy({}))), [], "less for it");
       assert.deepEqual(foundBy(given("{"), given("{ ")), wider, "what nobody can read");
-      assert.deepEqual(foundBy(given("{"), { ...given("{"), maxSize: "2G" }), []);
+      assert.deepEqual(foundBy(given("{"), { ...given("{"), maxSize: "" }), []);
       assert.deepEqual(foundBy(given("{"), given(policy(everybody))), wider, "what was may have been less");
     });
 

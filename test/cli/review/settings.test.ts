@@ -16,6 +16,7 @@ const lock = (mode: string, days: number) => ({ objectLock: { mode, days } });
 const notify = (name: string, more = {}) => ({
   notifications: [{ target: `arn:aws:sns:default::${name}`, events: ["s3:ObjectCreated:*"], ...more }],
 });
+const size = (maxSize: unknown) => ({ quota: { maxSize } });
 const lowered = ["protection-lowered Bucket b"];
 const user = { AWS: "1" };
 
@@ -72,6 +73,14 @@ const changes: readonly (readonly [title: string, previous: object, next: object
   ["a website", {}, { website: { indexDocument: "index.html" } }, "access-widening"],
   ["another index document", { website: { indexDocument: "a" } }, { website: { indexDocument: "b" } }],
   ["an ended publicRead", { publicRead: true }, { publicRead: false }],
+  ["a first quota", {}, size("1Gi"), "quota-tightened"],
+  ["a lower quota", size("1Gi"), size("1G"), "quota-tightened"],
+  ["an unknown quota", size("1Gi"), size(unknownText), "quota-tightened"],
+  ["a first limit of objects", size("1Gi"), { quota: { maxSize: "1Gi", maxObjects: 9 } }, "quota-tightened"],
+  ["the same quota in other units", size("1Gi"), size("1024Mi")],
+  ["a higher quota", size("1Gi"), size("2Gi")],
+  ["a removed quota", size("1Gi"), {}],
+  ["a quota of zero, which means none", size("1Gi"), size("0")],
   ["a narrower policy", policy("*"), policy("*", "public/*")],
 ];
 
@@ -94,6 +103,8 @@ for (const [language, typeOf] of Object.entries(languages)) {
         [versions(5), versions(4), "old versions kept 5 → 4"],
         [lock("COMPLIANCE", 30), lock("GOVERNANCE", 7), "COMPLIANCE for 30 days → GOVERNANCE for 7 days"],
         [{ versioning: true }, { versioning: false }, "true → false"],
+        [size("10Gi"), size("500M"), "10Gi → 500M"],
+        [{}, { quota: { maxObjects: 100 } }, "no limit → 100 objects"],
       ] as const) {
         const [finding] = findingsOf(step("update", bucket, "b", { settings: previous }, { settings: next }));
         assert.ok(finding?.why.endsWith(` changed (${values})`), finding?.why);
@@ -109,6 +120,14 @@ for (const [language, typeOf] of Object.entries(languages)) {
       assert.deepEqual(found(old(30), created({ name: "logs" })), ["data-loss Bucket b"]);
       assert.deepEqual(found(old(7), created({ name: "logs" })), []);
       assert.deepEqual(found(created({ settings: policy("*") })), ["access-widening Bucket b"]);
+    });
+
+    it("compares a quota with that of the parameters, and reports none for a new bucket", () => {
+      const parameters = { bucketMaxSize: "10Gi" };
+      const declared = (maxSize: string) =>
+        found(step("update", bucket, "b", { parameters }, { parameters, settings: size(maxSize) }));
+      assert.deepEqual(["50Gi", "1Gi"].map(declared), [[], ["quota-tightened Bucket b"]]);
+      assert.deepEqual(found(step("create", bucket, "b", undefined, { settings: size("1Gi") })), []);
     });
 
     it("reports that a removed emptyOnDelete: false lets the parameter apply", () => {

@@ -4,6 +4,7 @@ import { toWire } from "../../../contracts/extension/convert";
 import { declaredFields } from "../../../contracts/extension/declared";
 import { settingFields, type SettingField, type WireSettings } from "../../../contracts/extension/fields";
 import { ineffectiveDeny } from "../../../contracts/extension/ineffective-deny";
+import { isQuotaField, type QuotaField } from "../../../contracts/extension/quota";
 import { settingTable } from "../../../contracts/extension/setting-table";
 import { outcomeIsUnknown } from "../../../driver/call/outcome";
 import { storeScope } from "../../../driver/call/store-scope";
@@ -23,6 +24,7 @@ import { explain, warnOfIdlePurge } from "./settings-errors";
 import { withStackOwners } from "./stack-owners";
 import { isOwned, type BucketOutputs, type CheckedInputs } from "../state";
 import { targetOf } from "../target";
+import { warnOfTighterQuota } from "./tighter-quota";
 import { withdrawnAccess } from "./withdrawn-access";
 
 interface FailedWrite {
@@ -47,6 +49,8 @@ export class SettingsWriter {
    */
   readonly #postponed = new Set<SettingField>();
   #overwritten: Overwritten = {};
+  /** The limits that the store had before this resource first wrote them. */
+  readonly #storedLimits = new Map<QuotaField, number>();
 
   /** @param outs The outputs of the create or update, which has succeeded. */
   constructor(
@@ -112,6 +116,7 @@ export class SettingsWriter {
     try {
       const [wanted, bucketId] = [this.#wanted, this.#bucketId];
       const { settings: stored = wanted } = await this.#client().getBucketSettings({ bucketId, fields });
+      for (const field of fields.filter(isQuotaField)) this.#storedLimits.set(field, stored[field]);
       const isProtected = inputs.protectData && isAdopted(outs);
       const found = reportOverwritten(ctx, inputs.name, { fields, stored, wanted, isProtected });
       this.#overwritten = { ...this.#overwritten, ...found };
@@ -148,6 +153,7 @@ export class SettingsWriter {
       settings: value,
       ...this.#applied.before(field, this.#declared),
     };
+    const limit = isQuotaField(field) && value[field] > 0 ? await this.#earlierLimit(field) : undefined;
     const send = (stackOwners?: string[]) => this.#client(stackOwners).updateBucketSettings(request);
     const isGuarded = inputs.protectData && !isOwned(this.outs);
     const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
@@ -157,6 +163,23 @@ export class SettingsWriter {
     if (isDeclared) this.#managed.add(field);
     else if (value === this.#wanted && settingTable[field].lasting !== undefined) this.#managed.delete(field);
     for (const warning of warnings) ctx.log.warn("bucket", inputs.name, warning);
+    if (isQuotaField(field) && limit !== undefined)
+      warnOfTighterQuota(ctx, inputs.name, field, limit, value[field]);
+  }
+
+  /** 0 means no limit. `undefined` for a bucket that this call has created. */
+  async #earlierLimit(field: QuotaField): Promise<number | undefined> {
+    if (this.olds === undefined && !isAdopted(this.outs)) return undefined;
+    const { applied, appliedFields } = this.#applied.before(field, this.#declared);
+    const known =
+      this.#storedLimits.get(field) ?? (appliedFields.includes(field) ? applied[field] : undefined);
+    if (known !== undefined) return known;
+    // After a failed update, only the store knows whether it has received the limit.
+    const { settings } = await this.#client().getBucketSettings({
+      bucketId: this.#bucketId,
+      fields: [field],
+    });
+    return settings?.[field];
   }
 
   /** `check` does this for other buckets. For an adopted one, only the store knows which statements are new. */

@@ -52,6 +52,7 @@ import {
 } from "./managed-settings";
 import { explain, irreversibleLock, warnOfIdlePurge } from "./settings-errors";
 import { SettingsWriter } from "./settings-writer";
+import { warnOfTighterParameters } from "./tighter-quota";
 import { targetOf } from "../target";
 import { validateSettings } from "./validate-settings";
 import { select, split } from "../../../util/select";
@@ -129,6 +130,7 @@ export async function updateWithSettings(
       throw writes ? withUnwrittenSettings(failure, managedFields(olds)) : failure;
     });
     const outs = withOverwritten(updated.outs, olds);
+    warnOfTighterParameters(ctx, olds, outs);
     if (!writes) return { outs };
     return {
       outs: withUncertain(await new SettingsWriter(ctx, olds, inputs, outs).writeAll(), olds, uncertain),
