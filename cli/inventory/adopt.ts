@@ -56,16 +56,21 @@ export async function adoptBuckets(
   );
 }
 
-async function requireRecords({ backend, address }: OpenStore, names: readonly string[]) {
+function read<T>({ retries }: OpenStore, action: string, requests: () => Promise<T>): Promise<T> {
+  return attempt(action, () => retries.run(requests));
+}
+
+async function requireRecords(store: OpenStore, names: readonly string[]) {
+  const { backend, address } = store;
   const records = new Map<string, StoredEntry>();
   for (const name of names.filter(canBeBucket)) {
-    const record = await attempt(`read bucket ${name}`, () => backend.buckets.recordOf(name));
+    const record = await read(store, `read bucket ${name}`, () => backend.buckets.recordOf(name));
     if (record !== undefined) {
-      const aliases = await attempt(`read bucket ${name}`, async () => backend.buckets.aliasesOf?.(name));
+      const aliases = await read(store, `read bucket ${name}`, async () => backend.buckets.aliasesOf?.(name));
       records.set(name, { name, record, aliases });
       continue;
     }
-    const explanation = await attempt(`find bucket ${name}`, async () =>
+    const explanation = await read(store, `find bucket ${name}`, async () =>
       backend.buckets.explainAbsence?.(name),
     );
     if (explanation !== undefined) throw new InputError(`Cannot adopt the bucket: ${explanation}.`);
@@ -78,19 +83,22 @@ async function requireRecords({ backend, address }: OpenStore, names: readonly s
 }
 
 async function readBuckets(
-  { backend }: OpenStore,
+  store: OpenStore,
   names: readonly string[],
   terminal: Terminal,
 ): Promise<AdoptedBucket[]> {
-  const probed = await attempt("determine the store's features", async () => backend.probeUnsupported?.());
+  const { backend } = store;
+  const probed = await read(store, "determine the store's features", async () =>
+    backend.probeUnsupported?.(),
+  );
   const unsupported = { ...backend.unsupported, ...probed };
-  const progress = new Progress(terminal);
+  const progress = new Progress(terminal, "Reading settings", names.length);
   const buckets: AdoptedBucket[] = [];
   try {
     for (const name of names) {
-      const read = () => readAdoptedSettings(backend, unsupported, name);
-      buckets.push({ name, ...(await attempt(`read the settings of bucket ${name}`, read)) });
-      progress.update("Reading settings", buckets.length, names.length);
+      const settings = () => readAdoptedSettings(backend, unsupported, name);
+      buckets.push({ name, ...(await read(store, `read the settings of bucket ${name}`, settings)) });
+      progress.update(buckets.length);
     }
   } finally {
     progress.end();

@@ -23,10 +23,11 @@ import type { ClusterObject, InventoryEntry } from "./status";
 import type { StoredEntry } from "./store";
 import { type BucketHolders, keyUse, statusInCluster } from "./unclaimed";
 
-/** An object, as the output shows it, with the time of its creation. */
+/** An object, as the output shows it, with the time of its creation and the class of its bucket. */
 interface User {
   readonly object: ClusterObject;
   readonly createdAt: string | undefined;
+  readonly className: string | undefined;
 }
 
 /** Refines the entries that the states have classified. */
@@ -84,7 +85,10 @@ export class Claims {
       const claims = find(this.#claims).map(({ object }) => object);
       const bucketObjects = find(this.#bucketObjects).map(({ object }) => object);
       const status = statusInCluster(entry, claims.length + bucketObjects.length > 0, this.driverName);
-      const listed = { ...entry, status, claims, bucketObjects };
+      const className = [...find(this.#bucketObjects), ...find(this.#claims)].find(
+        (one) => one.className,
+      )?.className;
+      const listed = { ...entry, status, claims, bucketObjects, className };
       if (status !== "unclaimed") return listed;
       const accesses = find(this.states.grantedBuckets).map(({ urn }) => urn);
       const use = keyUse({ accounts: find(keys), accesses, holders: holders?.get(entry) });
@@ -151,5 +155,9 @@ function userOf({ kind }: KubernetesKind, object: KubernetesObject, claim?: Obje
   return {
     object: { kind, namespace, name, deletionTimestamp, boundTo: claim && pathOf(claim) },
     createdAt: stringAt(object, "metadata", "creationTimestamp") ?? undefined,
+    className:
+      stringAt(object, "spec", "bucketClassName") ??
+      stringAt(object, "spec", "storageClassName") ??
+      undefined,
   };
 }

@@ -30,7 +30,8 @@ Options:
   --state <file>...     Output of pulumi stack export, or - for standard input
   --driver <name>       The Driver whose store to list, if the states use several
   --claims              Also read the claims and accesses of the stack's cluster, or of the
-                        one that --kubeconfig or --context names
+                        one that --kubeconfig or --context names. Show each bucket's class,
+                        size and quota, and each key's rights on its first bucket
   --json                Print JSON instead of tables
   --adopt <bucket>...   Write a program that adopts these buckets with their current settings
   --out <folder>        Folder for that program. It must not contain another project
@@ -89,7 +90,7 @@ export const command: Command = {
     const { claims } = options;
     const readClaims = claims && (() => readCluster(claims, states, config, warn));
     return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
-      withStore(environment, warn, async (store) => {
+      withStore(environment, terminal.interrupt, warn, async (store) => {
         if (options.adopt === undefined)
           return list(store, states, { json: options.json, readClaims }, terminal, warn);
         terminal.out(

@@ -3,11 +3,11 @@ import { exitCodes } from "../exit-codes";
 import { wrapped } from "../status/layout";
 import { Claims } from "./claims";
 import type { ReadCluster } from "./cluster-objects";
-import { readHolders } from "./holders";
+import { diagnose, rightsOf } from "./diagnosis";
 import type { States } from "./states";
 import { classifyAccount, classifyBucket, type InventoryEntry } from "./status";
-import { type OpenStore, readSizes, type Scan, scanAccounts, scanBuckets } from "./store";
-import { renderTable } from "./table";
+import { type OpenStore, type Scan, scanAccounts, scanBuckets } from "./store";
+import { problemLines, renderTable } from "./table";
 
 interface ListOptions {
   readonly json: boolean;
@@ -33,34 +33,40 @@ export async function list(
     buckets: await scanBuckets(store, terminal),
     accounts: await scanAccounts(store, terminal),
   };
-  const sizes = readClaims && (await readSizes(store, scans.buckets.entries, terminal));
   // An object exists before its bucket or account. In the other order, a new claim's bucket would count as unclaimed.
   const cluster = await readClaims?.();
 
   const claims = cluster && new Claims(cluster.objects, states, store.driverName);
-  const accounts = scans.accounts.entries.map((stored) => {
+  const classified = scans.accounts.entries.map((stored) => {
     const entry = classifyAccount(stored, states);
     return claims?.account(entry, stored) ?? entry;
   });
   const displaced = scans.buckets.entries.filter(({ id }) => id !== undefined);
-  const byState = scans.buckets.entries.map((stored) => ({
-    ...classifyBucket(stored, states, displaced),
-    bytes: sizes?.get(stored),
-  }));
+  const byState = scans.buckets.entries.map((stored) => classifyBucket(stored, states, displaced));
   const hasAllAccounts = scans.accounts.incomplete === undefined;
-  // The search reads the rights of every user, so it runs only for the buckets that nothing else is known to use.
-  const undecided = claims && hasAllAccounts ? claims.buckets(byState, accounts).undecided : [];
-  const holders = await readHolders(store.backend.reach, undecided, accounts, terminal);
-  const decided = claims?.buckets(byState, accounts, holders);
-  const buckets = decided?.buckets ?? byState;
+  const undecided = new Set(claims && hasAllAccounts ? claims.buckets(byState, classified).undecided : []);
+  const diagnosis =
+    claims && (await diagnose(store, { buckets: byState, accounts: classified }, undecided, terminal));
+  // An account that is not listed may use a bucket, so its holders then decide nothing.
+  const holders = hasAllAccounts ? diagnosis?.holders : undefined;
+  const decided = claims?.buckets(byState, classified, holders);
+  const buckets = byState.map((entry, index) => ({
+    ...(decided?.buckets[index] ?? entry),
+    ...diagnosis?.usage.get(entry),
+  }));
+  const accounts = classified.map((entry, index) => ({
+    ...entry,
+    ...(diagnosis && rightsOf(entry, scans.accounts.entries[index]?.record ?? {}, diagnosis)),
+  }));
 
   const incomplete = Object.entries<Scan>(scans).flatMap(([noun, scan]) =>
     scan.incomplete === undefined ? [] : `The list of ${noun} is incomplete: ${scan.incomplete}.`,
   );
-  const problems = new Set(decided?.undecided.flatMap((entry) => holders.get(entry)?.problem ?? []));
+  const problems = new Set(decided?.undecided.flatMap((entry) => holders?.get(entry)?.problem ?? []));
   for (const problem of problems)
     incomplete.push(`A bucket whose keys are unknown is listed as foreign instead of unclaimed: ${problem}.`);
   incomplete.forEach(warn);
+  diagnosis?.warnings.forEach(warn);
   if (claims && !hasAllAccounts)
     warn("No bucket is reported as unclaimed, because an account that is not listed may use it.");
   const { records } = store.backend.unsupported;
@@ -97,6 +103,7 @@ function render({ cluster, buckets, accounts }: Report, { screen }: Terminal): s
   const caution =
     "Before you delete anything that is unclaimed, check that no other cluster or stack uses it, and that nobody needs its data.";
   const lines = [
+    ...problemLines(buckets, accounts),
     `The claims were read from the cluster ${cluster.server}${uid}.`,
     ...(hasUnclaimed ? [caution] : []),
   ];

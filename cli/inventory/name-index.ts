@@ -3,7 +3,10 @@ export class Index<T> {
   readonly #byName = new Map<string, T[]>();
 
   add(name: string | undefined, value: T): void {
-    if (name !== undefined) this.#byName.set(name, [...this.get(name), value]);
+    if (name === undefined) return;
+    const values = this.#byName.get(name) ?? [];
+    values.push(value);
+    this.#byName.set(name, values);
   }
 
   get(name: string | undefined): readonly T[] {

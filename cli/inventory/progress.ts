@@ -3,32 +3,41 @@ import { InterruptedError } from "../run-pulumi";
 
 export type ProgressTerminal = Pick<Terminal, "err" | "interactive" | "interrupt">;
 
-/** A terminal shows every 25th entry in one line. A log gets a line for every 1,000. */
-const steps = { interactive: 25, log: 1000 };
+/** A terminal rewrites one line, and a log gets a new one. A step that ends sooner prints nothing. */
+const intervalMs = { interactive: 250, log: 5000 };
 
 const clearLine = "\r\u001b[K";
 
-/** Reports a growing count on standard error. */
+/** Reports a growing count on standard error, also while the store does not respond. Call {@link end} in any case. */
 export class Progress {
-  #shown = "";
-  #isEnded = false;
+  readonly #timer: NodeJS.Timeout;
+  #count = 0;
+  #isShown = false;
 
-  constructor(private readonly terminal: ProgressTerminal) {}
+  constructor(
+    private readonly terminal: ProgressTerminal,
+    activity: string,
+    total?: number,
+  ) {
+    const { interactive, err } = terminal;
+    this.#timer = setInterval(
+      () => {
+        const text = `${activity}: ${this.#count}${total === undefined ? "" : ` of ${total}`}`;
+        err(interactive ? clearLine + text : `${text}\n`);
+        this.#isShown = true;
+      },
+      intervalMs[interactive ? "interactive" : "log"],
+    );
+  }
 
   /** @throws InterruptedError after Ctrl-C. */
-  update(activity: string, count: number, total?: number): void {
-    const { interactive, interrupt, err } = this.terminal;
-    if (interrupt.aborted) throw new InterruptedError("Interrupted.");
-    const step = Math.floor(count / steps[interactive ? "interactive" : "log"]);
-    const key = `${activity} ${step}`;
-    if (this.#isEnded || step === 0 || key === this.#shown) return;
-    this.#shown = key;
-    const text = `${activity}: ${count}${total === undefined ? "" : ` of ${total}`}`;
-    err(interactive ? clearLine + text : `${text}\n`);
+  update(count: number): void {
+    if (this.terminal.interrupt.aborted) throw new InterruptedError("Interrupted.");
+    this.#count = count;
   }
 
   end(): void {
-    this.#isEnded = true;
-    if (this.terminal.interactive && this.#shown !== "") this.terminal.err(clearLine);
+    clearInterval(this.#timer);
+    if (this.terminal.interactive && this.#isShown) this.terminal.err(clearLine);
   }
 }

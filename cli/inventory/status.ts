@@ -1,5 +1,6 @@
 import { TAG } from "../../drivers/s3/core/tags";
 import { plainUserName } from "../../drivers/s3/core/user-names";
+import type { Quota } from "../../provider/contracts/extension/quota";
 import type { StateResource, States } from "./states";
 import type { StoredEntry } from "./store";
 import { type Origin, parseOrigin } from "../../provider/contracts/origin";
@@ -60,6 +61,14 @@ export interface InventoryEntry {
   readonly usedBy?: string;
   /** With `--claims`: the size of a bucket, if the store reports it. */
   readonly bytes?: number | undefined;
+  /** With `--claims`: the limits of a bucket. Empty if it has none, and absent if they could not be read. */
+  readonly quotas?: readonly Quota[] | undefined;
+  /** With `--claims`: the BucketClass or StorageClass of a bucket. */
+  readonly className?: string | undefined;
+  /** With `--claims`: what the store lets an account do in its first bucket, on at least some objects. */
+  readonly rights?: readonly string[];
+  /** With `--claims`: the rights on that bucket that it was granted and no longer has. */
+  readonly lostRights?: readonly string[];
   /** With `--claims`: the BucketAccess of an account. */
   readonly access?: ClusterObject | undefined;
   /** With `--claims`: when the account was created, or else its access. */

@@ -1,4 +1,3 @@
-import { setTimeout as sleep } from "node:timers/promises";
 import { ConfigError, optional, type Environment } from "../../drivers/common/environment";
 import { createLog } from "../../drivers/common/log";
 import { amazonS3Url } from "../../drivers/s3/aws-partition";
@@ -18,6 +17,7 @@ import { InputError } from "../input";
 import { InterruptedError } from "../run-pulumi";
 import { UsageError } from "../usage-error";
 import { Progress, type ProgressTerminal } from "./progress";
+import { Retries } from "./retries";
 
 /** A bucket or a user, with its ownership record. */
 export interface StoredEntry extends AliasedBucket {
@@ -33,6 +33,7 @@ export interface OpenStore {
   readonly driverName: string;
   readonly config: StoreConfig;
   readonly backend: Backend;
+  readonly retries: Retries;
 }
 
 /** The entries of a store, and why some are missing. */
@@ -46,6 +47,7 @@ const concurrentRequests = 16;
 /** Connects for the duration of a task. @throws UsageError for a wrong variable; InputError if the store fails. */
 export async function withStore<T>(
   env: Environment,
+  interrupt: AbortSignal,
   warn: (text: string) => void,
   task: (store: OpenStore) => Promise<T>,
 ): Promise<T> {
@@ -63,8 +65,9 @@ export async function withStore<T>(
       lock: new KeyedLock(),
       recent: new RecentWrites(),
     };
-    const backend = await attempt(`connect to ${address}`, () => selectBackend(context));
-    return await task({ address, driverName, config, backend });
+    const retries = new Retries(interrupt, warn);
+    const backend = await attempt(`connect to ${address}`, () => retries.run(() => selectBackend(context)));
+    return await task({ address, driverName, config, backend, retries });
   } finally {
     store.s3.destroy();
   }
@@ -102,39 +105,22 @@ export async function attempt<T>(action: string, requests: () => Promise<T>): Pr
   }
 }
 
-export function scanBuckets({ backend }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
-  return attempt("list the buckets", () =>
-    scan("buckets", backend.listing.buckets(), (name) => backend.buckets.recordOf(name), terminal),
-  );
-}
-
-/** The sizes in bytes, where one request returns that of a bucket. A size that cannot be read is left out. */
-export async function readSizes(
-  { backend }: OpenStore,
-  buckets: readonly StoredEntry[],
-  terminal: ProgressTerminal,
-): Promise<Map<StoredEntry, number>> {
-  const sizes = new Map<StoredEntry, number>();
-  const { usageOf } = backend.reach;
-  if (usageOf === undefined) return sizes;
-  // The name of a bucket with an `id` may lead to another bucket.
-  const named = buckets.filter(({ id }) => id === undefined);
-  await forEachConcurrently("Reading sizes", named, terminal, async (bucket) => {
-    const usage = await usageOf(bucket.name).catch(() => undefined);
-    // Ceph reports no usage for a bucket that has never had an object.
-    const bytes = usage && (usage.bytes.used ?? 0);
-    if (typeof bytes === "number") sizes.set(bucket, bytes);
-  });
-  return sizes;
+export function scanBuckets({ backend, retries }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
+  const source = {
+    pages: () => backend.listing.buckets(),
+    recordOf: (name: string) => backend.buckets.recordOf(name),
+  };
+  return attempt("list the buckets", () => scan("buckets", source, retries, terminal));
 }
 
 /** Omits the users that only hold a bucket's record. A missing permission to list users is no failure. */
-export function scanAccounts({ backend }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
+export function scanAccounts({ backend, retries }: OpenStore, terminal: ProgressTerminal): Promise<Scan> {
   // The driver's permissions may be limited to its own users.
   const recordOf = async (name: string) => (isDriversUserName(name) ? backend.users.recordOf(name) : {});
   return attempt("list the accounts", async () => {
     try {
-      const { entries, incomplete } = await scan("accounts", backend.listing.users(), recordOf, terminal);
+      const source = { pages: () => backend.listing.users(), recordOf };
+      const { entries, incomplete } = await scan("accounts", source, retries, terminal);
       const isAccount = ({ record }: StoredEntry) => !(TAG.driver in record) || TAG.account in record;
       return { entries: entries.filter(isAccount), incomplete };
     } catch (error) {
@@ -144,28 +130,36 @@ export function scanAccounts({ backend }: OpenStore, terminal: ProgressTerminal)
   });
 }
 
+interface ScanSource {
+  readonly pages: () => AsyncIterable<ListedPage>;
+  readonly recordOf: (name: string) => Promise<Tags | undefined>;
+}
+
 /** Lists all pages, then reads the records. Entries that were deleted in between are omitted. */
 export async function scan(
   noun: string,
-  pages: AsyncIterable<ListedPage>,
-  recordOf: (name: string) => Promise<Tags | undefined>,
+  { pages, recordOf }: ScanSource,
+  retries: Retries,
   terminal: ProgressTerminal,
 ): Promise<Scan> {
-  const progress = new Progress(terminal);
-  const listed: ListedEntry[] = [];
-  const entries: StoredEntry[] = [];
-  let incomplete: string | undefined;
-  try {
-    for await (const page of pages) {
+  const progress = new Progress(terminal, `Listing ${noun}`);
+  // A listing cannot resume after a failure, so a retry starts at its first page.
+  const readPages = async () => {
+    const listed: ListedEntry[] = [];
+    let incomplete: string | undefined;
+    for await (const page of pages()) {
       for (const entry of page.entries) listed.push(entry);
       incomplete ??= page.incomplete;
-      progress.update(`Listing ${noun}`, listed.length);
+      progress.update(listed.length);
     }
-  } finally {
+    return { listed, incomplete };
+  };
+  const { listed, incomplete } = await retries.run(readPages).finally(() => {
     progress.end();
-  }
+  });
+  const entries: StoredEntry[] = [];
   await forEachConcurrently(`Reading ${noun}`, listed, terminal, async (next) => {
-    const entry = await withRecord(next, recordOf);
+    const entry = await withRecord(next, recordOf, retries);
     if (entry !== undefined) entries.push({ ...entry, createdAt: next.createdAt?.toISOString() });
   });
   return { entries: entries.sort((a, b) => (a.name < b.name ? -1 : Number(a.name > b.name))), incomplete };
@@ -177,13 +171,13 @@ export async function forEachConcurrently<T>(
   terminal: ProgressTerminal,
   task: (item: T) => Promise<void>,
 ): Promise<void> {
-  const progress = new Progress(terminal);
+  const progress = new Progress(terminal, activity, items.length);
   const remaining = [...items];
   let done = 0;
   const worker = async (): Promise<void> => {
     for (let next = remaining.pop(); next !== undefined; next = remaining.pop()) {
       await task(next);
-      progress.update(activity, ++done, items.length);
+      progress.update(++done);
     }
   };
   try {
@@ -195,27 +189,16 @@ export async function forEachConcurrently<T>(
   }
 }
 
-/** Backs off for up to about a minute. IAM allows fewer requests a second than the workers send. */
-export async function whileThrottled<T>(request: () => Promise<T>): Promise<T> {
-  for (let pause = 250; ; pause *= 2) {
-    try {
-      return await request();
-    } catch (error) {
-      if (kindOf(error) !== "resource-exhausted" || pause > 32_000) throw error;
-    }
-    await sleep(pause * (0.5 + Math.random()));
-  }
-}
-
 async function withRecord(
   { name, record: listed, isInOtherRegion, read }: ListedEntry,
   recordOf: (name: string) => Promise<Tags | undefined>,
+  retries: Retries,
 ): Promise<StoredEntry | undefined> {
   const elsewhere = { name, record: {}, problem: "it is in another region" };
   if (isInOtherRegion === true) return elsewhere;
   try {
-    if (read !== undefined) return await whileThrottled(read);
-    const record = listed ?? (await whileThrottled(() => recordOf(name)));
+    if (read !== undefined) return await retries.run(read);
+    const record = listed ?? (await retries.run(() => recordOf(name)));
     return record && { name, record };
   } catch (error) {
     if (isOfOtherRegion(error)) return elsewhere;

@@ -1,3 +1,4 @@
+import { isNearlyFull, quotaText, sizeText } from "../../provider/contracts/extension/quota";
 import { type Origin, originOf } from "../../provider/contracts/origin";
 import { pathOf } from "../../provider/kubernetes/object";
 import { alignedLines } from "../columns";
@@ -12,11 +13,14 @@ type Columns = Record<string, (entry: InventoryEntry) => string | undefined>;
 const claimColumns: Record<"bucket" | "account", Columns> = {
   bucket: {
     CLAIM: ({ claims = [] }) => claims.map(pathOf).join(", ") || undefined,
+    CLASS: ({ className }) => className,
     SIZE: ({ bytes }) => (bytes === undefined ? undefined : sizeText(bytes)),
+    QUOTA: ({ quotas }) => (quotas === undefined ? "unknown" : quotas.map(quotaText).join(", ") || undefined),
   },
   account: {
     ACCESS: ({ access }) => access && pathOf(access),
     AGE: ({ createdAt }) => createdAt && ageOf(createdAt, Date.now()),
+    RIGHTS: ({ rights, bucket }) => (rights === undefined ? bucket && "unknown" : rights.join(",") || "none"),
   },
 };
 
@@ -54,6 +58,40 @@ export function renderTable(
     : [];
   const summary = [`${total}: ${counts.join(", ")}`, ...advice].flatMap((text) => wrapped(text, screen));
   return `${[...lines, ...summary].join("\n")}\n`;
+}
+
+/** Names what makes requests fail, or soon will: lost rights and full buckets. */
+export function problemLines(
+  buckets: readonly InventoryEntry[],
+  accounts: readonly InventoryEntry[],
+): string[] {
+  const ofKeys = accounts.flatMap(({ name, access, bucket = "", lostRights = [] }) => {
+    if (lostRights.length === 0) return [];
+    const key = access === undefined ? name : `${name} of ${pathOf(access)}`;
+    return `The key ${key} has lost these rights on bucket ${bucket}: ${lostRights.join(", ")}.`;
+  });
+  const ofBuckets = buckets.flatMap(({ name, claims = [], quotas = [] }) => {
+    const bucket = claims.length === 0 ? name : `${name} of ${claims.map(pathOf).join(", ")}`;
+    return quotas.filter(isNearlyFull).map((quota) => `The bucket ${bucket} uses ${quotaText(quota)}.`);
+  });
+  const unmeasured = buckets.filter(({ quotas = [] }) => quotas.some(({ used }) => used === undefined));
+  const withAdvice = (lines: readonly string[], advice: string) =>
+    lines.length === 0 ? [] : [...lines, advice];
+  return [
+    ...withAdvice(
+      ofKeys,
+      "Someone may have removed those rights or disabled the key to stop a leak. A rotation gives the access a new key with all of its rights.",
+    ),
+    ...withAdvice(
+      ofBuckets,
+      "The store rejects uploads that exceed a quota. Delete objects, or raise the quota.",
+    ),
+    ...(unmeasured.length === 0
+      ? []
+      : [
+          `The store has not reported the size of ${unmeasured.length} bucket(s) with a quota, so they may be full.`,
+        ]),
+  ];
 }
 
 /** Users copy the names, so no cell is cut. If the table is too wide, the cells after a row's status move below its name. */
@@ -101,13 +139,6 @@ function notesOf({ claims = [], bucketObjects = [], access, usedBy }: InventoryE
     ...terminating.map(({ kind }) => `its ${kind} is being deleted`),
     ...(usedBy === undefined ? [] : [`${usedBy} has rights on it`]),
   ];
-}
-
-/** In the units of a Kubernetes quantity, as a quota is written. */
-function sizeText(bytes: number): string {
-  const units = ["Ki", "Mi", "Gi", "Ti", "Pi"];
-  const index = units.findLastIndex((_, power) => bytes >= 1024 ** (power + 1));
-  return index < 0 ? String(bytes) : `${(bytes / 1024 ** (index + 1)).toFixed(1)}${units[index] ?? ""}`;
 }
 
 function describe({ project = "?", stack = "?", namespace, name = "?" }: Origin): string {

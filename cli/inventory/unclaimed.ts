@@ -1,12 +1,19 @@
 // Decides what `--claims` reports as unclaimed. Users delete those entries, so a missing fact never leads there.
 import { TAG, type Tags } from "../../drivers/s3/core/tags";
+import type { BucketPermission } from "../../provider/contracts/extension/policy-rights";
 import type { InventoryEntry, Status } from "./status";
 
 /** The store's answer to who has rights on a bucket. It omits disabled users. */
 export interface BucketHolders {
-  readonly found: readonly { readonly name: string; readonly record: Tags }[];
+  readonly found: readonly {
+    readonly name: string;
+    readonly record: Tags;
+    readonly permissions?: readonly BucketPermission[];
+  }[];
   /** Why there may be other holders. */
   readonly problem?: string | undefined;
+  /** Only a role can be missing from `found`. */
+  readonly hasAllKeys?: boolean;
 }
 
 /** What is known about the keys for a bucket. */

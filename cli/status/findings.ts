@@ -11,6 +11,7 @@ import { findingsOfClass } from "./class-rights";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
+import { findingsOfDeniedListing } from "./recorded-rights";
 import type { AccessStatus, Finding, KeyStatus } from "./report";
 import { isDatabase, typed, type Entry, type StoredAccess } from "./stored-access";
 import { count, dayOf, listed, timeOf } from "./text";
@@ -32,6 +33,7 @@ export function findingsOf(
           ...ofBuckets(status, access, observed),
           ...ofTriedBucket(status, observed),
           ...ofKey(access, observed),
+          ...findingsOfDeniedListing(access, observed),
         ]
       : []),
     ...ofStatements,

@@ -18,12 +18,17 @@ import {
 import type { RunContext } from "../../provider/run/context";
 import { readList, readStringMap, tryParseRecord } from "../../provider/util/values";
 import { hiddenOrValue, readable } from "../review/values";
+import { recordedRights } from "./recorded-rights";
 import { shownText, typed, type StoredAccess } from "./stored-access";
 
 export interface TriedKey {
   readonly key: "works" | "dead" | "disabled" | "rejected" | Unknown;
   /** Absent if no request was made. `address` is for messages, and never has a secret. */
-  readonly trial?: { readonly address: string } & Pick<ProbeResult, "outcome" | "cause">;
+  readonly trial?: {
+    readonly address: string;
+    /** The store itself has denied the listing of the workloads' bucket. */
+    readonly isDenied: boolean;
+  } & Pick<ProbeResult, "outcome" | "cause">;
 }
 
 /** How long all keys of an endpoint wait for it together. */
@@ -103,9 +108,10 @@ function judge(access: StoredAccess, { endpoint, bucket }: ProbeTarget, result: 
   const { outcome, detail } = result;
   const address = addressOf(access, endpoint);
   // A name that was only derived from the driver's ID may never have existed in the store.
-  const isGuess = result.cause === "noSuchBucket" && !namesForWorkloads(access).includes(bucket);
-  const cause = isGuess ? undefined : result.cause;
-  const trial = { address, outcome, cause };
+  const isGuess = !namesForWorkloads(access).includes(bucket);
+  const cause = isGuess && result.cause === "noSuchBucket" ? undefined : result.cause;
+  const isDenied = outcome === "denied" && result.isFromStore === true && cause === undefined && !isGuess;
+  const trial = { address, outcome, cause, isDenied };
   if (outcome === "accepted") return { key: "works", trial };
   if (outcome === "rejected" || cause === "unauthorized") return { key: "dead", trial };
   // The bundled driver also reports an expired key and a suspended user as disabled.
@@ -142,7 +148,7 @@ function keyOf(access: StoredAccess) {
     secretAccessKey: credentials.accessSecretKey,
     region: credentials.region ?? written["AWS_REGION"] ?? "us-east-1",
     bucket: storeBucketName({ ...ids, given }, credentials) || requestedName,
-    prefix: parameters?.["prefix"],
+    prefix: parameters?.["prefix"] ?? recordedRights(access).prefix,
     pathStyle: written["S3_FORCE_PATH_STYLE"] === "false" ? false : pathStyle,
     caBundle: caBundle ?? written["ca.crt"],
   };

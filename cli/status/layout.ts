@@ -1,12 +1,12 @@
 // Fits text to a terminal. Without a screen, as in a pipe, nothing is cut, wrapped or coloured.
+import { styleText } from "node:util";
 import { alignedLines } from "../columns";
 import type { Screen } from "../command";
 import { oneLine, printable } from "../printable";
 
 type Row = Readonly<Record<string, string>>;
 
-const colours = { red: 31, green: 32, yellow: 33 };
-export type Colour = keyof typeof colours;
+export type Colour = "red" | "green" | "yellow";
 
 /** A narrower cell would not identify its bucket or workload. */
 const readableWidth = 16;
@@ -18,7 +18,7 @@ export function escaped(text: string): string {
 
 export function coloured(text: string, colour: Colour | undefined, screen: Screen | undefined): string {
   return colour !== undefined && screen?.hasColour === true
-    ? `\u001b[${colours[colour]}m${text}\u001b[0m`
+    ? styleText(colour, text, { validateStream: false })
     : text;
 }
 

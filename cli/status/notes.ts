@@ -3,25 +3,17 @@ import { parseStoreUrl } from "../../provider/resources/bucket-access/credential
 import { readString, tryParseRecord } from "../../provider/util/values";
 import { hiddenOrValue } from "../review/values";
 import type { Observation } from "./observer";
-import { bucketsOf, isDatabase, type StoredAccess } from "./stored-access";
+import { isDatabase, type StoredAccess } from "./stored-access";
 
-export function notesOfUse(access: StoredAccess, { key, trial, publicAccess }: Observation): string[] {
-  const ofQuotas = bucketsOf(access).flatMap(({ shown }, index) => {
-    const limits = publicAccess?.responses[index]?.reachedLimits ?? [];
-    return limits.map(
-      (limit) =>
-        `Bucket ${shown} is near or has reached its quota of ${limit}. The store rejects uploads that exceed it.`,
-    );
-  });
+export function notesOfUse(access: StoredAccess, { key, trial }: Observation): string[] {
   if (trial?.outcome === "badSignature" && key !== "rejected") {
-    const ofSignature = `The store at ${trial.address} rejects the key's signature. Either the key has a new secret, or a proxy changes the Host header. If the workloads fail too, replace the key.`;
-    return [...ofQuotas, ofSignature];
+    return [
+      `The store at ${trial.address} rejects the key's signature. Either the key has a new secret, or a proxy changes the Host header. If the workloads fail too, replace the key.`,
+    ];
   }
   const ofEndpoint =
     "Workloads get another endpoint than the Driver's, from clientEndpoint or endpointOverride. It was not tried.";
-  return key === "works" && !isDatabase(access.entry) && hasOtherEndpoint(access)
-    ? [...ofQuotas, ofEndpoint]
-    : ofQuotas;
+  return key === "works" && !isDatabase(access.entry) && hasOtherEndpoint(access) ? [ofEndpoint] : [];
 }
 
 /** Either address can be a secret, so the note names neither. */

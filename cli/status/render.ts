@@ -1,4 +1,5 @@
 // The table of all accesses, and the details of one.
+import { limitText, quotaText } from "../../provider/contracts/extension/quota";
 import { alignedLines } from "../columns";
 import type { Screen } from "../command";
 import { messageLines, uncheckedLines } from "./causes";
@@ -39,6 +40,7 @@ export function renderTable(all: readonly AccessStatus[], view: View): string {
   const { screen, offline } = view;
   const accesses = verdicts.flatMap((verdict) => all.filter((access) => verdictOf(access) === verdict));
   const nameOf = shortNames(accesses);
+  const hasQuotas = accesses.some(({ quotas }) => quotas.length > 0);
   // Scripts rely on this order in a pipe.
   const rows = accesses.map((access) => ({
     NAME: nameOf(access),
@@ -48,10 +50,20 @@ export function renderTable(all: readonly AccessStatus[], view: View): string {
     ROTATES: overdue(access.rotatesAt, view) ?? dayOf(access.rotatesAt),
     ...(offline ? {} : { "USED BY": usersOf(access, screen ? 2 : Infinity) }),
     STATUS: summaryOf(access, view),
+    ...(hasQuotas && { QUOTA: access.quotas.map(quotaText).join(", ") || "-" }),
   }));
   const layout = {
-    columns: ["NAME", "STATUS", "SECRET", "ACCESS", "AGE", "ROTATES", ...(offline ? [] : ["USED BY"])],
-    optional: ["SECRET", "ACCESS", "USED BY"],
+    columns: [
+      "NAME",
+      "STATUS",
+      "SECRET",
+      "ACCESS",
+      ...(hasQuotas ? ["QUOTA"] : []),
+      "AGE",
+      "ROTATES",
+      ...(offline ? [] : ["USED BY"]),
+    ],
+    optional: ["SECRET", "ACCESS", "QUOTA", "USED BY"],
   };
   const colours = accesses.map((access) => colourOf(access, view));
   const sentences = (lines: readonly string[]) => lines.flatMap((line) => wrapped(line, screen));
@@ -107,6 +119,11 @@ export function renderDetails(access: AccessStatus, view: View): string {
     Name: [`${name} (${type})`],
     Secret: [secret ?? "-"],
     Access: [rights, ...rights.additionalBuckets].map((one) => targetOf({ ...one, prefix: rights.prefix })),
+    Quota: access.quotas.map((quota) =>
+      quota.used === undefined
+        ? `${limitText(quota)} on ${quota.bucket}, use unknown`
+        : `${quotaText(quota)} on ${quota.bucket}`,
+    ),
     Parameters: parameters.map(([key, value]) => `${key}=${value}`),
     Class: [rights.className],
     ServiceAccount: [rights.serviceAccount],
@@ -140,6 +157,7 @@ const statements: Record<Check["statement"], string> = {
   rights: "Granted rights",
   identity: "Identity",
   "public access": "Public access",
+  quota: "Quota",
 };
 
 /** One paragraph for each bucket, with one sentence for each statement. */
@@ -197,7 +215,11 @@ function summaryOf(access: AccessStatus, { offline }: View): string {
   const { findings, keys } = access;
   if (findings.length > 0) return [...new Set(findings.map(({ summary }) => summary))].join(", ");
   const checks = openChecks(access);
-  const unknown = checks.includes("key") ? "unknown" : `key ok, ${checks.join(" and ")} unknown`;
+  // Where no driver can read accounts, every row lacks both checks. The lines below the table say so once.
+  const hasNoAccounts = access.unchecked.some(({ check, failed }) => check === "other keys" && !failed);
+  const named = checks.filter((check) => !(hasNoAccounts && ["rights", "other keys"].includes(check)));
+  const ofKey = named.length === 0 ? "key ok" : `key ok, ${named.join(" and ")} unknown`;
+  const unknown = checks.includes("key") ? "unknown" : ofKey;
   const summary = offline ? "not checked" : checks.length === 0 ? "ok" : unknown;
   const waiting = keys.filter(({ role }) => role === "waiting");
   const [last] = waiting

@@ -1,5 +1,6 @@
 // The result of `status`, which `--json` prints. Times are in RFC 3339 format.
 import type { BucketPermission } from "../../provider/contracts/extension/policy-rights";
+import type { Quota } from "../../provider/contracts/extension/quota";
 import type { DeclaredRights } from "./stored-access";
 
 export interface AccessStatus {
@@ -18,9 +19,11 @@ export interface AccessStatus {
   readonly keys: readonly KeyStatus[];
   /** What anyone can do without credentials. `unchecked` says if the list may be incomplete. */
   readonly publicAccess: readonly PublicAccess[];
+  /** The limits of its buckets, as a bundled driver has read them from the store. */
+  readonly quotas: readonly BucketQuota[];
   /** For each of its buckets. Only in the result for a named access. */
   readonly reach?: readonly BucketReach[];
-  /** How the three statements about each bucket were established. */
+  /** How the statements about each bucket were established. */
   readonly checks: readonly Check[];
   readonly findings: readonly Finding[];
   /** The findings that `--allow` has accepted. They are not in `findings`. */
@@ -33,7 +36,7 @@ export interface AccessStatus {
 export interface Check {
   readonly bucket: string;
   /** The key has the rights that were granted, the bucket is the stack's own, and public access is as declared. */
-  readonly statement: "rights" | "identity" | "public access";
+  readonly statement: "rights" | "identity" | "public access" | "quota";
   readonly method: "tried" | "read from the store" | "not checked";
   /** Such as `list, read`. */
   readonly detail: string;
@@ -72,6 +75,10 @@ export interface PublicAccess {
   /** Such as `the bucket policy`. */
   readonly source: string;
   readonly permissions: readonly BucketPermission[];
+}
+
+export interface BucketQuota extends Quota {
+  readonly bucket: string;
 }
 
 export interface BucketReach {
@@ -118,6 +125,7 @@ export const findingCodes = [
   "public-write",
   "public-read",
   "not-public",
+  "full-bucket",
   "old-key",
   "revoked-key-in-use",
   "incomplete",
@@ -143,6 +151,7 @@ export interface Unchecked {
     | "other keys"
     | "bucket"
     | "public access"
+    | "quota"
     | "Secret"
     | "entries"
     | "Pods"

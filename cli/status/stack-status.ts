@@ -16,6 +16,7 @@ import { reachOf } from "./others";
 import { notesOfPods } from "./outdated-pods";
 import { notesOfUse } from "./notes";
 import { judgePublicAccess } from "./public-access";
+import { judgeQuotas, quotasOf, uncheckedQuotas } from "./quotas";
 import type { AccessStatus, Unchecked } from "./report";
 import { declaredRights, shownText, storedAccesses, type StoredAccess } from "./stored-access";
 
@@ -95,8 +96,11 @@ function accessStatus(
     usedBy: observed === undefined ? null : usersOf(access, observed),
     keys: keysOf(access, observed),
     publicAccess: (observed?.publicAccess?.found ?? []).map(([, found]) => found),
+    quotas: quotasOf(access, observed),
   };
-  const judged = [judgeIdentity, judgeRights, judgePublicAccess].map((judge) => judge(access, observed));
+  const judged = [judgeIdentity, judgeRights, judgeQuotas, judgePublicAccess].map((judge) =>
+    judge(access, observed),
+  );
   return {
     ...status,
     checks: judged.flatMap(({ checks }) => checks),
@@ -154,6 +158,7 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
       "public access",
       why,
     ]),
+    ...uncheckedQuotas(access, observed).map((why): [Unchecked["check"], unknown] => ["quota", why]),
     ["Secret", observed?.secret?.content],
     ...(observed?.secret?.edits?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => [
       "entries",

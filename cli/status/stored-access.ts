@@ -72,14 +72,15 @@ export interface StoredSecret {
 export function storedAccesses(resources: readonly ExportedResource[]): StoredAccess[] {
   const entries = resources.filter(({ urn }) => resourceTypes.has(typeOfUrn(String(urn)))).map(entryOf);
   const current = entries.filter(({ isLeftOver }) => !isLeftOver);
-  const siblings = groupBy(current, ({ declaredAs }) => declaredAs);
-  const buckets = groupBy(
+  const siblings = Map.groupBy(current, ({ declaredAs }) => declaredAs);
+  const buckets = Map.groupBy(
     current.filter(({ type }) => isDataType(type)),
     bucketKeyOf,
   );
-  const accesses = [...groupBy(entries.filter(hasKey), ({ urn }) => urn).values()].map(
-    (all): StoredAccess => {
+  const accesses = [...Map.groupBy(entries.filter(hasKey), ({ urn }) => urn).values()].flatMap(
+    (all): StoredAccess | [] => {
       const entry = all.find(({ isLeftOver }) => !isLeftOver) ?? all[0];
+      if (entry === undefined) return [];
       const { controlled, manages } = resourceTypes.get(entry.type) ?? {};
       const parts = siblings.get(entry.declaredAs) ?? [];
       const secret = secretOf(entry, parts);
@@ -235,13 +236,4 @@ export function shownText(properties: unknown, ...paths: readonly string[]): str
     if (text !== undefined) return text;
   }
   return null;
-}
-
-function groupBy<Item>(
-  items: readonly Item[],
-  keyOf: (item: Item) => string,
-): Map<string, [Item, ...Item[]]> {
-  const groups = new Map<string, [Item, ...Item[]]>();
-  for (const item of items) groups.set(keyOf(item), [...(groups.get(keyOf(item)) ?? []), item]);
-  return groups;
 }

@@ -55,6 +55,9 @@ export async function runCommand(command: string, args: readonly string[], root:
     case "bench:status":
       await provideTools([...toolsOfBench(process.env), "minio"]);
       return runScript("bench/status/main.ts", args, root);
+    case "bench:inventory":
+      await provideTools(["minio"]);
+      return runScript("bench/inventory/main.ts", args, root);
     case "bench:stores":
       return runScript("bench/stores/main.ts", args, root);
     default:

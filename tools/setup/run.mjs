@@ -27,6 +27,7 @@ const COMMANDS = [
   "bench",
   "bench:controller",
   "bench:daily",
+  "bench:inventory",
   "bench:pod",
   "bench:refresh",
   "bench:status",

@@ -7,14 +7,14 @@ import {
   onWholeBucket,
   permissionsIn,
 } from "../../../provider/contracts/extension/policy-rights";
-import { quote } from "../../common/text";
 import { permissionsOf } from "../core/accounts";
 import type { ListedEntry, Listing } from "../core/listing";
-import type { Holder, HolderSearch } from "../core/reach";
+import type { Holder, HolderSearch, SearchScope } from "../core/reach";
 import { isUnsupported } from "../core/store-error";
-import { type Tags, TAG } from "../core/tags";
+import { TAG } from "../core/tags";
 import { isRoleName } from "../core/user-names";
 import { accessPolicy } from "./access-policy";
+import { type Candidate, HolderIndex } from "./holder-index";
 import { DriverError } from "../../common/driver-error";
 
 /** Source: Amazon S3, "Mapping of ACL permissions and access policy permissions". */
@@ -41,73 +41,40 @@ export function aclGrants(s3: S3Client): HolderSearch {
       yield { ...(!id.endsWith("/global/AllUsers") && { id }), source: "the bucket's ACL", permissions };
     }
   }
-  return { subject: "the grants of ACLs", permission: "s3:GetBucketAcl", findsAnonymous: true, find };
-}
-
-/** A user's policy documents, by name. */
-export type Policies = ReadonlyMap<string, unknown>;
-
-/** The rights that a user has through its policies. A denial in one of them also limits the others. */
-export function holderWith(id: string, record: Tags | undefined, policies: Policies, bucket: string): Holder {
-  const all = [...policies].map(([name, policy]) => {
-    const { document, problem } = readPolicy(policy);
-    if (problem === "malformed") {
-      throw new DriverError(
-        "failed-precondition",
-        `policy ${quote(name)} of ${quote(id)} is not a valid JSON policy, so its rights are unknown`,
-      );
-    }
-    const withName = JSON.stringify(document ?? {}).replaceAll("${aws:username}", () =>
-      JSON.stringify(id).slice(1, -1),
-    );
-    return { name, statements: readPolicy(withName).statements };
-  });
-  const granting = all.filter(({ statements }) => permissionsIn(statements, bucket).length > 0);
   return {
-    id,
-    record,
-    source: granting.map(({ name }) => `policy ${quote(name)}`).join(", "),
-    permissions: permissionsIn(
-      all.flatMap(({ statements }) => statements),
-      bucket,
-    ),
+    subject: "the grants of ACLs",
+    permission: "s3:GetBucketAcl",
+    findsAnonymous: true,
+    findsNoAccounts: true,
+    find,
   };
 }
 
-/**
- * Reads each user of a listing. A user that cannot be read does not hide the others, and fails the search at its end.
- * The driver's roles have the rights of their record.
- */
-export async function* listedHolders(
+/** Reads each wanted user of a listing, once for all buckets. The driver's roles have the rights of their record. */
+export function indexOfListed(
   listing: Listing,
-  bucket: string,
-  holdersOf: (user: string) => Promise<Holder[]>,
-): AsyncIterable<Holder> {
-  const reads = pLimit(CONCURRENT_USERS);
-  const read = async (entry: ListedEntry) =>
-    isRoleName(entry.name) ? roleHolders(entry, bucket) : reads(() => holdersOf(entry.name));
-  const failures: unknown[] = [];
-  for await (const { entries, incomplete } of listing.users()) {
-    if (incomplete !== undefined) failures.push(new DriverError("failed-precondition", incomplete));
-    for (const result of await Promise.allSettled(entries.map(read))) {
-      if (result.status === "fulfilled") yield* result.value;
-      else failures.push(result.reason);
+  { shared, isWanted }: SearchScope,
+  readUser: (user: string) => Promise<Candidate | undefined>,
+): Promise<HolderIndex> {
+  return shared("holders", async () => {
+    const index = new HolderIndex();
+    const reads = pLimit(CONCURRENT_USERS);
+    const read = async (entry: ListedEntry) =>
+      isRoleName(entry.name) ? roleOf(entry) : reads(() => readUser(entry.name));
+    for await (const { entries, incomplete } of listing.users()) {
+      if (incomplete !== undefined) index.fail(new DriverError("failed-precondition", incomplete));
+      index.add(await Promise.allSettled(entries.filter(({ name }) => isWanted(name)).map(read)));
     }
-  }
-  if (failures.length > 0) throw failures[0] as Error;
+    return index;
+  });
 }
 
-function roleHolders({ name, record }: ListedEntry, bucket: string): Holder[] {
-  if (record?.[TAG.bucket] !== bucket) return [];
+function roleOf({ name, record }: ListedEntry): Candidate | undefined {
+  const bucket = record?.[TAG.bucket];
+  if (record === undefined || bucket === undefined) return undefined;
   const policy = accessPolicy(permissionsOf(bucket, record, []), "aws");
-  return [
-    {
-      id: name,
-      record,
-      source: "its role",
-      permissions: permissionsIn(readPolicy(policy).statements, bucket),
-    },
-  ];
+  const permissions = permissionsIn(readPolicy(policy).statements, bucket);
+  return { buckets: [bucket], on: () => ({ id: name, record, source: "its role", permissions }) };
 }
 
 export const UNLISTED_ROLES =

@@ -1,10 +1,6 @@
 import type { Extra, Inspection, Unchecked } from "../../common/account-service";
-import type { ErrorKind } from "../../common/driver-error";
 import type { ExtraSearch } from "./backend";
-import { isUnsupported, kindOf, reasonOf } from "./store-error";
-
-/** The failures that the next run may not have. */
-const TRANSIENT: readonly ErrorKind[] = ["unavailable", "resource-exhausted", "aborted"];
+import { isTemporary, isUnsupported, kindOf, reasonOf } from "./store-error";
 
 /** Runs the searches of a user. One that fails is reported as unchecked, and does not hide the results of the others. */
 export async function findExtras(
@@ -33,6 +29,6 @@ export function whyUnchecked(
   if (isUnsupported(error)) return { reason: `this store cannot list ${subject}`, isPermanent: true };
   return {
     reason: `the store did not list ${subject}: ${reasonOf(error)}`,
-    isPermanent: !TRANSIENT.includes(kindOf(error)),
+    isPermanent: !isTemporary(error),
   };
 }

@@ -13,8 +13,10 @@ import { canBeBucket } from "./names";
 import { emptiesOnDelete } from "./parameters";
 import { tryAnonymously } from "./right-probes";
 import { getPolicy } from "./settings/accessors";
+import { type SharedRead, unshared } from "./shared-read";
 import type { Store } from "./store";
 import { type Tags, TAG } from "./tags";
+import { quotasOf, type ReportedUsage } from "./usage";
 import { accountUserName, isRoleName } from "./user-names";
 
 /** The ways in which a store gives access to a bucket, besides the bucket policy. */
@@ -32,14 +34,10 @@ export interface ReachSources {
   readonly administrator?: () => Promise<string>;
   /** The S3 API serves only keys, and the driver has none of its own. */
   readonly servesOnlyKeys?: true;
-  /** Only for a store that reports a bucket's usage and its quota in one request. */
-  readonly usageOf?: (bucket: string) => Promise<Readonly<Record<"bytes" | "objects", Usage>>>;
-}
-
-/** As the store reports them. A limit that is negative or no number means none. */
-interface Usage {
-  readonly used: unknown;
-  readonly limit: unknown;
+  /** Only for a store that reports a bucket's use and its quota in one request. */
+  readonly usageOf?: (bucket: string, shared?: SharedRead) => Promise<ReportedUsage>;
+  /** Only for a store that reports the sizes of all buckets at once. It omits those that it has not measured yet. */
+  readonly sizes?: () => Promise<ReadonlyMap<string, number>>;
 }
 
 export interface HolderSearch {
@@ -49,14 +47,18 @@ export interface HolderSearch {
   readonly permission: string;
   /** It can find anonymous access, so it runs even if the caller has not asked for accounts. */
   readonly findsAnonymous?: true;
+  /** It finds none of the accounts that a driver has created. */
+  readonly findsNoAccounts?: true;
   /** What it yields before it fails is still reported. */
-  readonly find: (bucket: string, shared?: SharedRead) => AsyncIterable<Holder>;
+  readonly find: (bucket: string, scope: SearchScope) => AsyncIterable<Holder>;
 }
 
-/** Runs a read that does not depend on the bucket. The searches for several buckets may reuse its result by its key. */
-export type SharedRead = <T>(key: string, read: () => Promise<T>) => Promise<T>;
-
-export const unshared: SharedRead = (_key, read) => read();
+/** The same for all buckets that a caller asks about. */
+export interface SearchScope {
+  readonly shared: SharedRead;
+  /** A search may skip the other users and roles. */
+  readonly isWanted: (name: string) => boolean;
+}
 
 export interface Holder {
   /** The name of a user or role, or the ID of a key. Absent for anonymous access. */
@@ -68,11 +70,12 @@ export interface Holder {
 
 /** The caller has checked that the bucket exists. For one that does not, the searches report their failures. */
 export async function findReach(
-  { buckets, reach, unsupported }: Backend,
+  backend: Backend,
   store: Store,
   bucket: string,
   { withAccounts }: { readonly withAccounts: boolean },
 ): Promise<GetBucketReachResponse> {
+  const { buckets, reach, unsupported } = backend;
   if (!canBeBucket(bucket)) throw new DriverError("not-found", "the store has no such bucket");
   const record = (withAccounts ? await buckets.recordOf(bucket) : undefined) ?? {};
   const anonymousUnchecked: Unchecked[] = [];
@@ -93,7 +96,7 @@ export async function findReach(
   const holders: BucketHolder[] = [];
   for (const search of reach.searches.filter(({ findsAnonymous }) => findsAnonymous ?? withAccounts)) {
     try {
-      for await (const holder of search.find(bucket)) {
+      for await (const holder of search.find(bucket, { shared: unshared, isWanted: () => true })) {
         if (holder.permissions.length > 0) holders.push(toWire(holder));
       }
     } catch (error) {
@@ -113,21 +116,8 @@ export async function findReach(
     isDeletedWithObjects,
     policyRestrictsKeys: reach.policyRestrictsKeys,
     anonymous: reach.servesOnlyKeys ? undefined : await tryAnonymously(store, bucket, reach.administrator),
-    reachedLimits: await reachedLimits(reach, bucket),
+    quotas: await quotasOf(backend, bucket),
   };
-}
-
-/** A store rejects the upload that would cross a limit, so the usage of a full bucket stays below it. */
-const nearlyFull = 0.95;
-
-/** A full bucket is only worth a note, so an administrator who may not read its usage gets none. */
-async function reachedLimits({ usageOf }: ReachSources, bucket: string): Promise<string[]> {
-  const usage = await usageOf?.(bucket).catch(() => undefined);
-  return Object.entries(usage ?? {}).flatMap(([unit, { used = 0, limit }]) =>
-    typeof limit === "number" && limit >= 0 && Number(used) >= limit * nearlyFull
-      ? `${limit} ${limit === 1 ? unit.slice(0, -1) : unit}, with ${Number(used)} in use`
-      : [],
-  );
 }
 
 function toWire({ id, record = {}, source, permissions }: Holder): BucketHolder {

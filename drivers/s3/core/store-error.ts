@@ -177,6 +177,13 @@ export function isRejection(error: unknown): boolean {
   return REJECTIONS.includes(kindOf(error));
 }
 
+const TEMPORARY: readonly ErrorKind[] = ["unavailable", "resource-exhausted", "aborted"];
+
+/** True if the same request may succeed later. */
+export function isTemporary(error: unknown): boolean {
+  return TEMPORARY.includes(kindOf(error));
+}
+
 /** Returns the result of a request, or undefined if its subject does not exist. */
 export async function unlessGone<T>(request: Promise<T>): Promise<T | undefined> {
   try {

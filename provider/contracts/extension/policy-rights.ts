@@ -59,6 +59,18 @@ export function permissionsIn(statements: readonly PolicyStatement[], bucket: st
   return [...permissions.values()];
 }
 
+/** The only buckets on which {@link permissionsIn} can find a right. `undefined` if a statement may concern any bucket. */
+export function bucketsNamedIn(statements: readonly PolicyStatement[]): string[] | undefined {
+  const actions = Object.values(actionsOfRight).flat();
+  const granting = statements.filter(
+    (one) => one.Effect === "Allow" && actions.some((action) => hasAction(one, `s3:${action}`)),
+  );
+  const names = granting.flatMap(({ Resource, NotResource }) =>
+    NotResource === undefined ? textsIn(Resource).map((arn) => pathIn(arn).split("/")[0] ?? "") : "*",
+  );
+  return names.some((name) => /[*?$]/.test(name)) ? undefined : [...new Set(names)];
+}
+
 /** The denials of a bucket policy that concern one right of an account. */
 export interface Denials {
   /** The statements that deny it on all of the account's objects, without a condition. */
@@ -127,7 +139,7 @@ function scopesIn(
   const includesBucket = (Effect === "Allow") === (NotResource === undefined);
   const covered = (resources: unknown) =>
     textsIn(resources).flatMap((resource): Scope[] => {
-      const path = resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").replace(/\*+/g, "*");
+      const path = pathIn(resource);
       const [name = ""] = path.split("/");
       const isConditional = hasCondition || withoutVariables(name) !== name;
       if (isOnObjects) return objectPatterns(path, bucket).map((objects) => ({ objects, isConditional }));
@@ -140,6 +152,10 @@ function scopesIn(
   const exceptions = covered(NotResource);
   if (exceptions.some(({ objects }) => objects === "*")) return [];
   return [{ objects: "*", isConditional: hasCondition || exceptions.length > 0 }];
+}
+
+function pathIn(resource: string): string {
+  return resource.replace(/^arn:[^:]*:s3:[^:]*:[^:]*:/, "").replace(/\*+/g, "*");
 }
 
 /** The objects of the bucket that a resource names. A wildcard can stand for the slash, so `*.txt` names some of each bucket. */

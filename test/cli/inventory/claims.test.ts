@@ -163,27 +163,30 @@ describe("inventory --claims", () => {
     );
   });
 
-  it("shows the claim, the size, the access and the age, also on a narrow screen", () => {
+  it("shows the claim, the class, the size, the quota, the access and the age, also on a narrow screen", () => {
     const creationTimestamp = new Date(Date.now() - 91.5 * 86_400_000).toISOString();
     const objects = {
-      claims: [inShop("photos", {}, { deletionTimestamp: creationTimestamp })],
+      claims: [
+        inShop("photos", { spec: { bucketClassName: "gold" } }, { deletionTimestamp: creationTimestamp }),
+      ],
       accesses: [inShop("web", {}, { creationTimestamp })],
     };
     const entry = {
       ...classify({ name: "bucket-u1" }, objects, { keys: [keyOf("bucket-u1")] }),
       bytes: 1536 * 1024,
+      quotas: [{ field: "maxSize", limit: 2048 * 1024, used: 1536 * 1024 } as const],
     };
     assert.match(
       renderTable("bucket", [entry], undefined, true),
-      /^bucket-u1 +claimed +shop\/photos +1\.5Mi +s3\S+ +its BucketClaim is being deleted$/m,
+      /^bucket-u1 +claimed +shop\/photos +gold +1\.5Mi +75% of 2Mi +s3\S+ +its BucketClaim is being deleted$/m,
     );
     assert.match(
       renderTable("account", entry.accounts, undefined, true),
-      /^cosi-key +claimed +shop\/web +91d +bucket-u1 /m,
+      /^cosi-key +claimed +shop\/web +91d +unknown +bucket-u1 /m,
     );
     assert.match(
       renderTable("bucket", [entry], { columns: 60, hasColour: false }, true),
-      /^bucket-u1 +claimed\n {2}claim shop\/photos; size 1\.5Mi; owner /m,
+      /^bucket-u1 +claimed\n {2}claim shop\/photos; class gold; size 1\.5Mi; quota 75%/m,
     );
   });
 });

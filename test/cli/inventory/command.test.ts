@@ -1,12 +1,14 @@
 import assert from "node:assert/strict";
 import { once } from "node:events";
 import * as fs from "node:fs";
-import { createServer } from "node:http";
+import { createServer, type IncomingMessage } from "node:http";
 import type { AddressInfo } from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 import { Readable } from "node:stream";
+import { mock } from "node:test";
 import { programSource } from "../../../cli/inventory/program";
+import { Retries } from "../../../cli/inventory/retries";
 import { scan } from "../../../cli/inventory/store";
 import { FakeClaimsApi } from "../../support/kubernetes/fake-claims-api";
 import { declarationsOf, runInventory, type InventoryReport } from "../../support/stores/inventory";
@@ -14,6 +16,7 @@ import { declarationsOf, runInventory, type InventoryReport } from "../../suppor
 describe("pulumi-cosi inventory", () => {
   /** A fake store that pages by three buckets, and denies listing users and reading the bucket `closed`. */
   const names = ["a1", "a2", "a3", "b1", "b2", "b3", "closed"];
+  let failingLists = 0;
   const fakeStore = createServer(({ method, url = "" }, response) => {
     const { pathname, searchParams } = new URL(url, "http://store");
     const denied = "<Error><Code>AccessDenied</Code></Error>";
@@ -21,6 +24,7 @@ describe("pulumi-cosi inventory", () => {
     if (pathname.startsWith("/closed")) return response.writeHead(403).end(denied);
     if (searchParams.has("tagging")) return response.end("<Tagging><TagSet/></Tagging>");
     if (pathname !== "/") return response.writeHead(501).end("<Error><Code>NotImplemented</Code></Error>");
+    if (searchParams.has("continuation-token") && failingLists-- > 0) return response.writeHead(503).end();
     const start = Number(searchParams.get("continuation-token"));
     const page = names.slice(start, start + 3).map((name) => `<Bucket><Name>${name}</Name></Bucket>`);
     const next = start + 3 < names.length ? `<ContinuationToken>${start + 3}</ContinuationToken>` : "";
@@ -58,6 +62,16 @@ describe("pulumi-cosi inventory", () => {
     assert.equal(code, 1);
   });
 
+  it("repeats a listing that has outlasted the retries of the SDK, and lists no bucket twice", async () => {
+    failingLists = 3;
+    const { out, err } = await runInventory(["--json"], { environment });
+    assert.deepEqual(
+      (JSON.parse(out) as InventoryReport).buckets.map(({ name }) => name),
+      names,
+    );
+    assert.match(err, /A request has failed and is repeated: .*503/);
+  });
+
   describe("with --claims", () => {
     let api: FakeClaimsApi;
     const stateWith = (...outputs: object[]) => {
@@ -82,7 +96,10 @@ describe("pulumi-cosi inventory", () => {
 
     it("reads every page of the cluster after the store, and names the cluster", async () => {
       const requests: string[] = [];
-      const onStore = () => void requests.push("store");
+      // Only the quotas are read after the cluster.
+      const onStore = ({ url = "" }: IncomingMessage) => {
+        if (!url.includes("quota")) requests.push("store");
+      };
       fakeStore.on("request", onStore);
       api.server.on("request", () => requests.push("cluster"));
       api.lists["buckets"] = names.map((name) => ({ metadata: { name } }));
@@ -145,23 +162,28 @@ describe("pulumi-cosi inventory", () => {
     });
   });
 
-  it("reports progress for 10,000 buckets, and omits those that are deleted meanwhile", async () => {
+  it("reports progress by time, and omits the buckets that are deleted meanwhile", async () => {
     const pages = Array.from({ length: 10 }, (_, page) => ({
       entries: Array.from({ length: 1000 }, (_, index) => ({ name: `b-${page}-${index}` })),
     }));
     const lines: string[] = [];
-    const terminal = {
-      err: (text: string) => lines.push(text),
-      interactive: false,
-      interrupt: new AbortController().signal,
+    const interrupt = new AbortController().signal;
+    const terminal = { err: (text: string) => lines.push(text), interactive: false, interrupt };
+    const recordOf = (name: string) => {
+      // The first request takes eleven seconds, and the others take none.
+      if (name === "b-9-999") mock.timers.tick(11_000);
+      return Promise.resolve(name === "b-0-0" ? undefined : {});
     };
-    const recordOf = (name: string) => Promise.resolve(name === "b-0-0" ? undefined : {});
-    const { entries } = await scan("buckets", Readable.from(pages), recordOf, terminal);
-    assert.equal(new Set(entries.map(({ name }) => name)).size, 9999);
-    assert.deepEqual(
-      [lines.length, lines[0], lines.at(-1)],
-      [20, "Listing buckets: 1000\n", "Reading buckets: 10000 of 10000\n"],
-    );
+    mock.timers.enable({ apis: ["setInterval"] });
+    try {
+      const source = { pages: () => Readable.from(pages), recordOf };
+      const { entries } = await scan("buckets", source, new Retries(interrupt, () => undefined), terminal);
+      assert.equal(new Set(entries.map(({ name }) => name)).size, 9999);
+      mock.timers.tick(60_000);
+    } finally {
+      mock.timers.reset();
+    }
+    assert.deepEqual(lines, ["Reading buckets: 0 of 10000\n", "Reading buckets: 0 of 10000\n"]);
   });
 
   it("stops on Ctrl-C without printing a partial list", async () => {

@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import { readHolders } from "../../../cli/inventory/holders";
+import { Holders } from "../../../cli/inventory/holders";
+import { Retries } from "../../../cli/inventory/retries";
 import type { InventoryEntry } from "../../../cli/inventory/status";
 import { UNLISTED_ROLES } from "../../../drivers/s3/backends/holder-searches";
-import { type HolderSearch, unshared } from "../../../drivers/s3/core/reach";
+import type { HolderSearch } from "../../../drivers/s3/core/reach";
 import { accountRoleName } from "../../../drivers/s3/core/user-names";
 import { onWholeBucket } from "../../../provider/contracts/extension/policy-rights";
 
 describe("the holders that inventory reads from a fake store", () => {
-  const terminal = { err: () => undefined, interactive: false, interrupt: new AbortController().signal };
   let reads = 0;
   const fakeSearch: HolderSearch = {
     subject: "all users",
     permission: "iam:ListUsers",
-    async *find(bucket, shared = unshared) {
+    async *find(bucket, { shared }) {
       await shared("users", () => Promise.resolve((reads += 1)));
       yield { id: `reader of ${bucket}`, source: "", permissions: onWholeBucket(["read"]) };
       yield { id: "without rights", source: "", permissions: [] };
@@ -20,8 +20,9 @@ describe("the holders that inventory reads from a fake store", () => {
   };
   async function read(buckets: Partial<InventoryEntry>[], accounts: InventoryEntry[], unlisted: string[]) {
     const entries = buckets.map((bucket) => ({ name: "data", status: "foreign" as const, ...bucket }));
-    const holders = await readHolders({ searches: [fakeSearch], unlisted }, entries, accounts, terminal);
-    return entries.map((entry) => holders.get(entry) ?? assert.fail());
+    const shared = new Retries(new AbortController().signal, () => undefined).shared();
+    const holders = new Holders({ searches: [fakeSearch], unlisted }, accounts, shared);
+    return Promise.all(entries.map((entry) => holders.of(entry)));
   }
 
   it("are read once for all buckets, and never by a name that may lead to another bucket", async () => {

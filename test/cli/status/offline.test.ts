@@ -81,7 +81,7 @@ describe("pulumi-cosi status --offline", () => {
     it("colours only the status and the summary", async () => {
       const parts = (await shown(80, true)).split("\u001b[31m").slice(1);
       assert.deepEqual(
-        parts.map((part) => part.split("\u001b[0m")[0]?.trim()),
+        parts.map((part) => part.split("\u001b[39m")[0]?.trim()),
         ["overdue", "2 accesses: 1 with findings, 1 not checked."],
       );
     });

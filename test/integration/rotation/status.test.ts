@@ -291,6 +291,17 @@ describe("pulumi-cosi status, on MinIO and an API server with a simulated engine
     assert.equal(await verdict(variables), "1 extra group");
   });
 
+  it("says that a quota is unknown if the administrator may not read it", async () => {
+    await up(photos());
+    const key = await readOnlyAdministrator(minio(), "admin:GetBucketQuota");
+    const result = await status({
+      AWS_ACCESS_KEY_ID: key.accessKeyId,
+      AWS_SECRET_ACCESS_KEY: key.secretAccessKey,
+    });
+    assert.deepEqual([result.code, rowOf(result, "photos")["STATUS"]], [0, "key ok, quota unknown"]);
+    assert.match(result.out, /Cannot check quota: .* admin:GetBucketQuota/);
+  });
+
   it("reports an overwritten policy, and its advice revokes the key", async () => {
     await up(photos());
     const leaked = await account();

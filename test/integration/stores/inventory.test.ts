@@ -7,7 +7,7 @@ import { STORE_NAMES } from "../../../tools/local/store";
 import { driverEnvironment, type LocalStore } from "../../../tools/local/store-access";
 import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
-import type { StoreRequest } from "../../drivers/s3/support/fake-store";
+import { storeError, type StoreRequest } from "../../drivers/s3/support/fake-store";
 import { startFaultProxy, type FaultProxy } from "../../drivers/s3/support/fault-proxy";
 import { withEnvironment } from "../../support/environment";
 import { errorWith } from "../../support/errors";
@@ -22,6 +22,7 @@ import {
   runInventory,
   type InventoryReport,
 } from "../../support/stores/inventory";
+import { swapRights } from "../../support/stores/account-changes";
 import { assertWorks, inventory } from "../../support/stores/probes";
 import { GarageAdmin } from "../../support/stores/garage-stack";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -39,6 +40,9 @@ for (const storeName of STORE_NAMES) {
     let store: LocalStore, server: StoreDriver, environment: Record<string, string>, folder: string;
     let writes: string[] = [];
     let actionFor: FaultProxy["actionFor"];
+
+    // The command repeats a 500 for several seconds, so only one store waits for that.
+    const lastingFailure = storeName === "garage" ? "refuse" : storeError(409, "Conflict", "a conflict");
 
     const driver = (seed = "ours") =>
       driverReference(server.endpoint, { driverName: "s3.pulumi-cosi.dev", seed, callTimeoutSeconds: 60 });
@@ -257,11 +261,87 @@ for (const storeName of STORE_NAMES) {
         assert.deepEqual(usesIn(report), [accountId, "unclaimed", accountId]);
 
         // The cluster is read after the lists of the store, and before the rights.
-        api.server.once("request", () => (actionFor = () => "refuse"));
+        api.server.once("request", () => (actionFor = () => lastingFailure));
         const { code, out, err } = await runInventory(["--json", ...args], { environment });
         assert.deepEqual(usesIn(JSON.parse(out) as InventoryReport), [accountId, "foreign", "foreign"]);
         assert.match(err, /listed as foreign instead of unclaimed: the store did not list/);
         assert.equal(code, 1);
+      } finally {
+        api.stop();
+      }
+    });
+
+    it("names lost rights and full buckets, also if each request first fails, and keeps its exit code", async () => {
+      const api = await FakeClaimsApi.start();
+      const args = ["--claims", "--kubeconfig", api.kubeconfig];
+      const hasQuotas = !["seaweedfs-4.18", "versitygw"].includes(storeName);
+      const hasUse = storeName === "garage" || storeName.startsWith("ceph");
+      const hasPrefixes = !["garage", "seaweedfs-4.18"].includes(storeName);
+      const Bucket = "bucket-full";
+      const grants: Record<string, Record<string, string>> = {
+        rw: {},
+        ro: { accessMode: "ro" },
+        wo: { accessMode: "wo" },
+        ...(hasPrefixes && { narrow: { prefix: "in/", allowDelete: "false" } }),
+        lost: {},
+      };
+      try {
+        await server.client.create(Bucket, hasQuotas ? { bucketMaxSize: "1Mi" } : {});
+        const keys = [];
+        for (const [uid, parameters] of Object.entries(grants))
+          keys.push(await server.grant(Bucket, `ba-${uid}`, parameters));
+        const [writer = assert.fail(), lost = assert.fail()] = [keys[0], keys.at(-1)];
+        await s3Client(writer).putObject({ Bucket, Key: "a", Body: Buffer.alloc(1000 * 1024) });
+        await server.client.create("elsewhere");
+        await swapRights(store, lost, "elsewhere");
+        await assert.rejects(s3Client(lost).putObject({ Bucket, Key: "b", Body: "x" }), {
+          name: "AccessDenied",
+        });
+        api.lists["bucketclaims"] = [
+          {
+            metadata: { namespace: "shop", name: "photos", uid: "full" },
+            spec: { bucketClassName: "limited" },
+          },
+        ];
+        api.lists["bucketaccesses"] = Object.keys(grants).map((uid) => ({
+          metadata: { namespace: "shop", name: uid, uid },
+        }));
+        writes = [];
+
+        const report = await inventoryReport(environment, undefined, ...args);
+        const { className, quotas } = report.buckets.find(({ name }) => name === Bucket) ?? assert.fail();
+        const quota = { field: "maxSize", limit: 1_048_576, ...(hasUse && { used: 1_024_000 }) };
+        assert.deepEqual([className, quotas], ["limited", hasQuotas ? [quota] : []]);
+        const rights = report.accounts.flatMap(({ access, rights, lostRights }) =>
+          access === undefined ? [] : [[access.name, `${String(rights)} / ${String(lostRights)}`]],
+        );
+        // On SeaweedFS 4.18, a key that can write can also set the bucket's policy.
+        const more = storeName === "seaweedfs-4.18" ? ",configure" : "";
+        assert.deepEqual(Object.fromEntries(rights), {
+          rw: `list,read,write,delete${more} / `,
+          ro: "list,read / ",
+          wo: `write,delete${more} / `,
+          ...(hasPrefixes && { narrow: "list,read,write / " }),
+          lost: "list,read / write,delete",
+        });
+
+        // The SDK repeats an S3 or IAM request by itself, and the admin APIs have no such retries.
+        const seen = new Set<string>();
+        actionFor = ({ url, action = "" }) => {
+          const kind = url.replace(/\?.*/, "") + action;
+          if (seen.has(kind) || !/admin|^\/v2\//.test(kind)) return "pass";
+          seen.add(kind);
+          return { status: seen.size % 2 === 0 ? 429 : 503, body: "" };
+        };
+        const { code, out, err } = await runInventory(args, { environment });
+        assert.equal(code, 0, err);
+        assert.doesNotMatch(err, /could not be read/);
+        assert.deepEqual(out.match(/(?<=^The key \S+ of ).*$/gm), [
+          `shop/lost has lost these rights on bucket ${Bucket}: write, delete.`,
+        ]);
+        assert.equal(out.includes(`The bucket ${Bucket} of shop/photos uses 97% of 1Mi.`), hasUse);
+        assert.equal(out.includes("with a quota, so they may be full"), hasQuotas && !hasUse);
+        assert.deepEqual(writes, []);
       } finally {
         api.stop();
       }
@@ -342,10 +422,10 @@ for (const storeName of STORE_NAMES) {
       // Garage's records are read by the bucket's ID.
       const id =
         store.admin === undefined ? "flaky" : (await new GarageAdmin(store.admin).bucket("flaky")).id;
-      actionFor = ({ url }) => (url.includes(id) ? "refuse" : "pass");
+      actionFor = ({ url }) => (url.includes(id) ? lastingFailure : "pass");
       const { code, out, err } = await runInventory([], { environment });
       assert.deepEqual([code, out], [3, ""]);
-      assert.match(err, /Cannot list the buckets: the store returned 500/);
+      assert.match(err, /Cannot list the buckets: the store returned (500|409)/);
     });
 
     it("writes a program whose first update changes nothing", async () => {

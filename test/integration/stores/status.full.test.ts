@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { iamClient } from "../../../tools/local/stores/clients";
 import { useStatusStack } from "../../support/cli/status-stack";
 import {
@@ -33,6 +34,22 @@ describe("the statements of pulumi-cosi status on further stores, with a simulat
       assert.match(findings[0]?.message ?? "", /change rotation\.trigger/);
       await up(undefined, { app: { rotation: { trigger: 1 } } });
       assert.equal((await status()).verdict, "0");
+    });
+  });
+
+  describe("on MinIO", () => {
+    const { bucket, up, status, application } = useStatusStack("minio");
+
+    it("reports a full bucket once the store has measured it", async function () {
+      this.timeout(300_000);
+      await up({ name: bucket(), settings: { quota: { maxSize: "1Mi" } } });
+      const client = await application();
+      await client.putObject({ Bucket: bucket(), Key: "a", Body: Buffer.alloc(1000 * 1024) });
+      // MinIO scans its buckets about once a minute.
+      for (let polls = 0; polls < 50 && (await status()).quotas[0]?.used === undefined; polls++)
+        await sleep(5000);
+      const { verdict, quotas, notes } = await status();
+      assert.deepEqual([verdict, quotas[0]?.used, notes], ["1 app:full-bucket", 1_024_000, []]);
     });
   });
 

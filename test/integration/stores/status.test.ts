@@ -10,6 +10,7 @@ import {
   testDisabledTriedKey,
   testFullQuota,
   testNamedDenial,
+  testQuotaWithUnknownUse,
   testRecreatedBucket,
   testSeaweedfsActions,
   testTriedKey,
@@ -23,6 +24,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     testTriedKey(stack);
     testNamedDenial(stack, "000000000000");
     testSeaweedfsActions(stack);
+    testQuotaWithUnknownUse(stack);
 
     it("notes a denial that the program declares, and reports one that up --refresh removes", async () => {
       const args = { name: bucket(), settings: { policy: policyOf(bucket(), ["DeleteObject"]) } };
@@ -48,6 +50,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     const stack = useStatusStack("minio");
     const { store, otherStack, bucket, up, run, status, application } = stack;
     testRecreatedBucket(stack, "Delete");
+    testQuotaWithUnknownUse(stack);
     testTriedKey(stack);
 
     it("says how each statement was established, and ignores the denials that MinIO ignores", async () => {
@@ -165,7 +168,7 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
     testTriedKey(stack);
     testFullQuota(stack);
 
-    it("notes a quota of zero, which the store enforces", async () => {
+    it("reports a quota of zero, which the store enforces", async () => {
       const [Bucket, { admin = assert.fail() }] = [stack.bucket(), stack.store()];
       await stack.up();
       const { id } = await garageCall<{ id: string }>(admin, `GetBucketInfo?globalAlias=${Bucket}`);
@@ -174,7 +177,10 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
         (await stack.application()).putObject({ Bucket, Key: "a", Body: "data" }),
         /quota/i,
       );
-      assert.match((await stack.status()).notes.join(), /quota of 0 objects/);
+      assert.match(
+        (await stack.status()).findings[0]?.message ?? "",
+        /100% of 0 objects.* have the quota raised/,
+      );
     });
   });
 });

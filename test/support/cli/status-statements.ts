@@ -7,6 +7,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
 import { disable } from "../stores/account-changes";
+import { rowOf } from "./status";
 import type { useStatusStack } from "./status-stack";
 
 type Stack = ReturnType<typeof useStatusStack>;
@@ -219,8 +220,8 @@ export function testDisabledTriedKey({ store, bucket, up, status, outputsOf }: S
 }
 
 /** For a store that reports a bucket's usage. */
-export function testFullQuota({ bucket, up, status, application }: Stack): void {
-  it("notes a full quota, and tries reading once there is an object", async () => {
+export function testFullQuota({ bucket, up, run, status, application }: Stack): void {
+  it("reports a full quota, and tries reading once there is an object", async () => {
     await up({ name: bucket(), settings: { quota: { maxObjects: 1 } } });
     const empty = await status();
     assert.deepEqual(
@@ -231,23 +232,67 @@ export function testFullQuota({ bucket, up, status, application }: Stack): void 
     const full = await status();
     assert.deepEqual(
       [full.verdict, methodsOf(full, "rights")],
-      ["0", "tried: list, read; read from the store: write, delete"],
+      ["1 app:full-bucket", "tried: list, read; read from the store: write, delete"],
     );
-    assert.match(full.notes.join(), /has reached its quota of 1 object,/);
+    assert.match(full.findings[0]?.message ?? "", /uses 100% of 1 object,/);
   });
 
-  it("notes a size quota from 95%, where uploads fail although the usage is below the limit", async () => {
+  it("reports a size quota from 95%, where uploads fail below the limit, and its advice works", async () => {
     await up({ name: bucket(), settings: { quota: { maxSize: "1Mi" } } });
     const client = await application();
     const upload = (Key: string, kiB: number) =>
       client.putObject({ Bucket: bucket(), Key, Body: Buffer.alloc(kiB * 1024) });
     await upload("a", 972);
-    assert.deepEqual((await status()).notes, []);
+    const { STATUS, QUOTA } = rowOf(await run(), "app");
+    assert.deepEqual([STATUS, QUOTA], ["ok", "94% of 1Mi"]);
     await upload("b", 4);
-    const { verdict, notes } = await status();
-    assert.equal(verdict, "0");
-    assert.match(notes.join(), /quota of 1048576 bytes, with 999424 in use/);
+    const { verdict, findings, quotas } = await status();
+    assert.equal(verdict, "1 app:full-bucket");
+    assert.deepEqual(quotas, [{ bucket: bucket(), field: "maxSize", limit: 1_048_576, used: 999_424 }]);
     await assert.rejects(upload("c", 52), /quota/i);
+
+    const [, allow = ""] =
+      /raise settings\.quota\.maxSize and .* `--allow (\S+)`/.exec(findings[0]?.message ?? "") ??
+      assert.fail();
+    assert.equal((await status("--allow", allow)).verdict, "0");
+    await up({ name: bucket(), settings: { quota: { maxSize: "2Mi" } } });
+    assert.equal((await status()).verdict, "0");
+  });
+}
+
+/** For a store that has size quotas, and has not measured a new bucket. */
+export function testQuotaWithUnknownUse({ bucket, up, run, status, outputsOf, otherStack }: Stack): void {
+  it("names a new or tighter quota in the update, and shows it although its use is unknown", async () => {
+    const limit = async (maxSize?: string) => {
+      const output = await up({ name: bucket(), settings: maxSize && { quota: { maxSize } } });
+      return /has a (\w+ quota \(.*?\))/.exec(output)?.[1];
+    };
+    assert.deepEqual(
+      [await limit("4Mi"), await limit("8Mi"), await limit()],
+      [undefined, undefined, undefined],
+    );
+    assert.deepEqual([(await status()).quotas, "QUOTA" in rowOf(await run(), "app")], [[], false]);
+    assert.equal(await limit("2Mi"), "new quota (no limit → 2Mi)");
+    assert.equal(await limit("1Mi"), "tighter quota (2Mi → 1Mi)");
+
+    const table = await run();
+    assert.deepEqual([table.code, rowOf(table, "app")["QUOTA"]], [0, "1Mi"]);
+    assert.match(table.out, /has not reported how much of the quota is in use/);
+    assert.match((await run("app")).out, /^Quota: +1Mi on \S+, use unknown$/m);
+  });
+
+  it("names a quota that parameters lower, and compares a first setting with the store's limit", async () => {
+    const limit = async (bucketMaxSize: string) =>
+      /tighter quota \((.*?)\)/.exec(
+        await up({ parameters: { bucketMaxSize }, parametersChange: "resend" }, {}),
+      )?.[1];
+    assert.deepEqual(
+      [await limit("4Mi"), await limit("2Mi"), await limit("8Mi")],
+      [undefined, "4Mi → 2Mi", undefined],
+    );
+    const existingBucketId = (await outputsOf("bucket"))["bucketId"];
+    const adopted = { existingBucketId, protectData: false, settings: { quota: { maxSize: "1Mi" } } };
+    assert.match(await up(adopted, {}, { on: await otherStack() }), /tighter quota \(8Mi → 1Mi\)/);
   });
 }
 

@@ -1,32 +1,38 @@
 import { bucketRights, onWholeBucket } from "../../../../provider/contracts/extension/policy-rights";
 import type { Listing } from "../../core/listing";
-import { type Holder, type ReachSources, unshared } from "../../core/reach";
+import type { Holder, ReachSources, SearchScope } from "../../core/reach";
+import { unshared } from "../../core/shared-read";
 import type { Store } from "../../core/store";
 import { unlessGone } from "../../core/store-error";
 import { plainUserName } from "../../core/user-names";
 import { member, stringMember } from "../admin-api";
-import { UNLISTED_ROLES, aclGrants, holderWith, listedHolders } from "../holder-searches";
+import { type Candidate, userWith } from "../holder-index";
+import { UNLISTED_ROLES, aclGrants, indexOfListed } from "../holder-searches";
 import { decodeRecord } from "../record-text";
 import type { CephApi } from "./api";
 import type { CephUsers } from "./users";
 
 /** A Ceph user has the rights of its policies. The bucket's owner, and a user with the flag admin or system, have all. */
 export function cephReach({ s3 }: Store, api: CephApi, users: CephUsers, listing: Listing): ReachSources {
-  async function* find(bucket: string, shared = unshared): AsyncIterable<Holder> {
-    const [prefix, { owner }] = [await api.userPrefix(), await api.bucket(bucket)];
-    const permissions = onWholeBucket(bucketRights);
+  const permissions = onWholeBucket(bucketRights);
+  async function readUser(user: string, uid: string): Promise<Candidate | undefined> {
+    const info = await unlessGone(api.call("GET", "user", { uid }));
+    if (info === undefined || Boolean(member(info, "suspended"))) return undefined;
+    // Releases differ in whether a flag is a boolean or a text.
+    const flag = ["admin", "system"].find((name) => String(member(info, name)) === "true");
+    if (flag !== undefined)
+      return { buckets: undefined, on: () => ({ id: user, source: `the flag ${flag}`, permissions }) };
+    return userWith(user, decodeRecord(stringMember(info, "display_name")), await users.policiesOf(uid));
+  }
+  async function* find(bucket: string, scope: SearchScope): AsyncIterable<Holder> {
+    const { shared } = scope;
+    const prefix = await api.userPrefix();
+    const { owner } = await shared(`bucket ${bucket}`, () => api.bucket(bucket));
     yield { id: owner, source: "owning the bucket", permissions };
-    yield* listedHolders(listing, bucket, async (user) => {
-      const uid = prefix + user;
-      if (uid === owner) return [];
-      const info = await shared(`user ${uid}`, () => unlessGone(api.call("GET", "user", { uid })));
-      if (info === undefined || Boolean(member(info, "suspended"))) return [];
-      // Releases differ in whether a flag is a boolean or a text.
-      const flag = ["admin", "system"].find((name) => String(member(info, name)) === "true");
-      if (flag !== undefined) return [{ id: user, source: `the flag ${flag}`, permissions }];
-      const record = decodeRecord(stringMember(info, "display_name"));
-      return [holderWith(user, record, await shared(`policies ${uid}`, () => users.policiesOf(uid)), bucket)];
-    });
+    const index = await indexOfListed(listing, scope, (user) =>
+      shared(`user ${user}`, () => readUser(user, prefix + user)),
+    );
+    for (const holder of index.holdersOf(bucket)) if (prefix + (holder.id ?? "") !== owner) yield holder;
   }
   return {
     searches: [
@@ -43,14 +49,15 @@ export function cephReach({ s3 }: Store, api: CephApi, users: CephUsers, listing
     administrator: () => api.administrator(),
     principalOf: async (user) =>
       `arn:aws:iam::${(await api.userPrefix()).slice(0, -1)}:user/${plainUserName(user)}`,
-    async usageOf(bucket) {
-      const { quota, usage } = await api.bucket(bucket);
+    async usageOf(bucket, shared = unshared) {
+      const { quota, usage } = await shared(`bucket ${bucket}`, () => api.bucket(bucket));
       const limit = (name: string) => member(quota, "enabled") === true && member(quota, name);
       // By default, Ceph rounds the size of each object up to 4 KiB.
       const size = member(quota, "check_on_raw") === true ? "size" : "size_actual";
+      // Ceph reports no usage for a bucket that has never had an object.
       return {
-        bytes: { used: member(usage, size), limit: limit("max_size") },
-        objects: { used: member(usage, "num_objects"), limit: limit("max_objects") },
+        maxSize: { used: member(usage, size) ?? 0, limit: limit("max_size") },
+        maxObjects: { used: member(usage, "num_objects") ?? 0, limit: limit("max_objects") },
       };
     },
   };

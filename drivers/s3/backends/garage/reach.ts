@@ -1,6 +1,7 @@
 import { type BucketRight, onWholeBucket } from "../../../../provider/contracts/extension/policy-rights";
 import { quote } from "../../../common/text";
-import type { Holder, ReachSources } from "../../core/reach";
+import type { Holder, ReachSources, SearchScope } from "../../core/reach";
+import { type SharedRead, unshared } from "../../core/shared-read";
 import { TAG } from "../../core/tags";
 import { type AdminApi, list, member, stringMember } from "../admin-api";
 import { decodeRecord } from "../record-text";
@@ -14,10 +15,12 @@ const RIGHTS: Readonly<Record<string, readonly BucketRight[]>> = {
 
 /** One response has a bucket's keys, and its website, which is Garage's only anonymous access. */
 export function garageReach(api: AdminApi): ReachSources {
-  const infoOf = (globalAlias: string) =>
-    api.call({ method: "GET", path: "/v2/GetBucketInfo", query: { globalAlias } });
-  async function* find(bucket: string): AsyncIterable<Holder> {
-    const info = await infoOf(bucket);
+  const infoOf = (globalAlias: string, shared: SharedRead) =>
+    shared(`bucket ${globalAlias}`, () =>
+      api.call({ method: "GET", path: "/v2/GetBucketInfo", query: { globalAlias } }),
+    );
+  async function* find(bucket: string, { shared }: SearchScope): AsyncIterable<Holder> {
+    const info = await infoOf(bucket, shared);
     if (member(info, "websiteAccess") === true)
       yield { source: "its website", permissions: onWholeBucket(["read"]) };
     for (const key of list(member(info, "keys"))) {
@@ -42,12 +45,12 @@ export function garageReach(api: AdminApi): ReachSources {
     unlisted: ["the holders of admin tokens"],
     policyRestrictsKeys: false,
     servesOnlyKeys: true,
-    async usageOf(bucket) {
-      const info = await infoOf(bucket);
+    async usageOf(bucket, shared = unshared) {
+      const info = await infoOf(bucket, shared);
       const quotas = member(info, "quotas");
       return {
-        bytes: { used: member(info, "bytes"), limit: member(quotas, "maxSize") },
-        objects: { used: member(info, "objects"), limit: member(quotas, "maxObjects") },
+        maxSize: { used: member(info, "bytes"), limit: member(quotas, "maxSize") },
+        maxObjects: { used: member(info, "objects"), limit: member(quotas, "maxObjects") },
       };
     },
   };

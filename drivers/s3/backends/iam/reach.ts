@@ -1,11 +1,13 @@
 import * as sdk from "@aws-sdk/client-iam";
 import { readPolicy, textsIn } from "../../../../provider/contracts/extension/policy-document";
 import type { Listing } from "../../core/listing";
-import { type Holder, type HolderSearch, type ReachSources, unshared } from "../../core/reach";
+import type { Holder, HolderSearch, ReachSources } from "../../core/reach";
+import { type SharedRead, unshared } from "../../core/shared-read";
 import type { Store } from "../../core/store";
 import { isUnsupported, kindOf, unlessGone } from "../../core/store-error";
-import { isAccountName } from "../../core/user-names";
-import { UNLISTED_ROLES, aclGrants, holderWith, listedHolders, type Policies } from "../holder-searches";
+import { isAccountName, isRoleName } from "../../core/user-names";
+import { type Policies, userWith } from "../holder-index";
+import { UNLISTED_ROLES, aclGrants, indexOfListed } from "../holder-searches";
 import { serverHeader } from "./server-header";
 import type { IamUsers } from "./users";
 
@@ -36,15 +38,22 @@ export function iamReach(
     }
     return new Map([...policies, ...(await shared.of(user))]);
   }
-  async function holderOf(user: string, bucket: string, policies: Policies): Promise<Holder> {
-    const holder = holderWith(user, undefined, policies, bucket);
+  async function completed(holder: Holder, shared: SharedRead): Promise<Holder> {
+    const { id: user = "" } = holder;
+    if (isRoleName(user)) return holder;
     for (const { rights } of holder.permissions) {
       // SeaweedFS 4.18 lets every key that can write delete, and does not show that in the policy that it returns.
-      if (rights.includes("write") && !rights.includes("delete") && (await writersDelete()))
+      if (
+        rights.includes("write") &&
+        !rights.includes("delete") &&
+        (await shared("writers delete", writersDelete))
+      )
         rights.splice(rights.indexOf("write") + 1, 0, "delete");
     }
     const needsRecord = holder.permissions.length > 0 && isAccountName(user);
-    return needsRecord ? { ...holder, record: await users.recordOf(user) } : holder;
+    return needsRecord
+      ? { ...holder, record: await shared(`record ${user}`, () => users.recordOf(user)) }
+      : holder;
   }
   // A store that does not name itself may be SeaweedFS behind a proxy, so its user counts as public.
   const hasPublicUser = async () => !isAmazon && !/^versitygw/i.test(await serverHeader(s3));
@@ -52,24 +61,31 @@ export function iamReach(
     subject: `the policies of the user "${ANONYMOUS}"`,
     permission: PERMISSION,
     findsAnonymous: true,
+    findsNoAccounts: true,
     async *find(bucket) {
       if ((await unlessGone(iam.send(new sdk.GetUserCommand({ UserName: ANONYMOUS })))) === undefined) return;
       if (!(await hasPublicUser())) return;
       const policies = await policiesOf(ANONYMOUS, new SharedPolicies(iam));
-      const { permissions } = await holderOf(ANONYMOUS, bucket, policies);
+      const { permissions } = await completed(userWith(ANONYMOUS, undefined, policies).on(bucket), unshared);
       yield { source: `the rights of the store's user "${ANONYMOUS}"`, permissions };
     },
   };
   const all: HolderSearch = {
     subject: "all users",
     permission: PERMISSION,
-    find(bucket, shared = unshared) {
+    async *find(bucket, scope) {
+      const { shared } = scope;
       const attached = new SharedPolicies(iam);
-      return listedHolders(listing, bucket, async (user) => {
-        if (user === ANONYMOUS && (await hasPublicUser())) return [];
-        const policies = await shared(`policies ${user}`, () => policiesOf(user, attached));
-        return [await holderOf(user, bucket, policies)];
+      const index = await indexOfListed(listing, scope, async (user) => {
+        if (user === ANONYMOUS && (await hasPublicUser())) return undefined;
+        return userWith(user, undefined, await shared(`policies ${user}`, () => policiesOf(user, attached)));
       });
+      const failures: unknown[] = [];
+      for (const holder of index.holdersOf(bucket)) {
+        const whole = await completed(holder, shared).catch((error: unknown) => void failures.push(error));
+        if (whole !== undefined) yield whole;
+      }
+      if (failures.length > 0) throw failures[0] as Error;
     },
   };
   return {
@@ -160,7 +176,13 @@ class SharedPolicies {
   }
 
   #once(key: string, read: () => Promise<NamedPolicy[]>): Promise<NamedPolicy[]> {
-    const policies = this.#read.get(key) ?? read();
+    // A caller may repeat a read that has failed.
+    const policies =
+      this.#read.get(key) ??
+      read().catch((error: unknown) => {
+        this.#read.delete(key);
+        throw error;
+      });
     this.#read.set(key, policies);
     return policies;
   }

@@ -41,6 +41,8 @@ export interface ProbeResult {
    * because a refresh and an update replace issued keys on the basis of the outcome.
    */
   readonly cause?: "unauthorized" | "expired" | "suspended" | "noSuchBucket" | undefined;
+  /** The response has an S3 error document. A proxy can send the same HTTP status without one. */
+  readonly isFromStore?: boolean;
 }
 
 const timeoutMilliseconds = 10_000;
@@ -85,6 +87,7 @@ export async function probeBucket(target: ProbeTarget, timeout = timeoutMillisec
         outcome: classify(error),
         detail: `${endpoint} returned ${error.name}`,
         cause: causeOf(error),
+        isFromStore: "Code" in error && error.Code === error.name,
       };
     }
     return { outcome: "unreachable", detail: `${endpoint}: ${errorText(error).replace(/\n.*/s, "")}` };

@@ -80,6 +80,7 @@ describe("s3.profile on a machine with a fake container role", () => {
     await withEnvironment(env, () =>
       withStore(
         env,
+        new AbortController().signal,
         (text) => warnings.push(text),
         () => Promise.resolve(),
       ),

@@ -13,7 +13,7 @@ import { adminClient, s3Client } from "../../../../tools/local/stores/clients";
 import { storeError } from "../../../drivers/s3/support/fake-store";
 import { startFaultProxy, type FaultProxy } from "../../../drivers/s3/support/fault-proxy";
 import { CertificateAuthority } from "../../../support/certificate-authority";
-import { accessesIn, runStatus } from "../../../support/cli/status";
+import { accessesIn, rowOf, runStatus } from "../../../support/cli/status";
 import { alwaysOkDriver, answers, paths } from "../../../support/cosi-v1alpha1";
 import { withEnvironment } from "../../../support/environment";
 import {
@@ -198,6 +198,54 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     await expect("0 works");
     await edit({ accessMode: "rw" });
     await expect("0 works");
+  });
+
+  it("reports a denied listing only for a key that was granted one, and its advice works", async () => {
+    await env.bindClusterReader(namespace);
+    const classes = { rw: {}, ro: { accessMode: "ro", prefix: "hidden/" }, wo: { accessMode: "wo" } };
+    for (const [mode, parameters] of Object.entries(classes)) {
+      const metadata = { name: `${namespace}-${mode}` };
+      await env.client.create(bucketAccessClassKind, {
+        metadata,
+        driverName: env.driverName,
+        authenticationType: "Key",
+        parameters,
+      });
+    }
+    const deploy = (mode: string, trigger: number) =>
+      up(claimed({ bucketAccessClassName: `${namespace}-${mode}`, rotation: { trigger } }));
+    async function removeRights() {
+      const userOrGroup = (await secret())["AWS_ACCESS_KEY_ID"] ?? "";
+      const query = { policyName: "diagnostics", userOrGroup, isGroup: "false" };
+      await adminClient(env.store, "minio")("PUT", "set-user-or-group-policy", query);
+    }
+    await deploy("rw", 1);
+    const table = await withEnvironment(variables, async () => runStatus(await stack.state()));
+    assert.equal(rowOf(table, "photos")["STATUS"], "key ok");
+    assert.match(table.out, /Cannot check rights, other keys: in controller mode/);
+    await removeRights();
+    await expect("1 unknown denied-rights", "was granted rw access", "change rotation.trigger");
+    await deploy("rw", 2);
+    await expect("0 works");
+
+    // This key may not list the root of the bucket.
+    await deploy("ro", 2);
+    await expect("0 works");
+    await removeRights();
+    const { verdict, text, findings } = await status();
+    assert.deepEqual([verdict, text.includes("hidden/")], ["1 unknown denied-rights", false]);
+    const [, allow = ""] = /`--allow (\S+)`/.exec(findings[0]?.message ?? "") ?? [];
+    assert.equal((await status(undefined, "--allow", allow)).verdict, "0 unknown");
+
+    await deploy("wo", 2);
+    await expect("0 unknown", "returned AccessDenied");
+
+    const bucketAccessClassName = `${namespace}-rw`;
+    await up(claimed({ bucketAccessClassName, rotation: { trigger: 2 }, endpointOverride: proxy.endpoint }));
+    for (const body of ["", "AccessDenied", "<html><title>403 Forbidden</title></html>"]) {
+      respondWith({ status: 403, body });
+      await expect("0 unknown");
+    }
   });
 
   it("finds the deleted key of an ObjectBucketClaim, and its advice takes the operator's new key", async () => {

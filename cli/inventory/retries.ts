@@ -1,0 +1,65 @@
+// A large store gets thousands of requests, and one temporary failure must not end the command.
+import type { SharedRead } from "../../drivers/s3/core/shared-read";
+import { isTemporary, kindOf, reasonOf } from "../../drivers/s3/core/store-error";
+import { pRetry } from "../../gen/libraries";
+import { InterruptedError } from "../run-pulumi";
+
+/** IAM allows fewer requests a second than the command sends, so a throttled request waits for up to a minute. */
+const backoff = { retries: 8, minTimeout: 200, randomize: true, maxRetryTime: 60_000 };
+
+/** Any other failure is final after 6 to 12 seconds. */
+const retriesOfOutage = 5;
+
+/** Repeats the store requests of one run. */
+export class Retries {
+  /** A read that contains another one does not repeat what that one has given up. */
+  readonly #final = new WeakSet<Error>();
+  /** While the store is down, the remaining buckets do not each wait for it. */
+  #isDown = false;
+  #hasWarned = false;
+
+  constructor(
+    private readonly interrupt: AbortSignal,
+    private readonly warn: (text: string) => void,
+    private readonly pauses: Partial<typeof backoff> = {},
+  ) {}
+
+  /** @throws InterruptedError after Ctrl-C, and otherwise the request's last error. */
+  async run<T>(request: () => Promise<T>): Promise<T> {
+    try {
+      const result = await pRetry(request, {
+        ...backoff,
+        ...this.pauses,
+        signal: this.interrupt,
+        shouldRetry: ({ error, attemptNumber }) => this.#shouldRetry(error, attemptNumber),
+      });
+      this.#isDown = false;
+      return result;
+    } catch (error) {
+      if (this.interrupt.aborted) throw new InterruptedError("Interrupted.");
+      if (error instanceof Error && isTemporary(error) && !this.#final.has(error)) {
+        this.#final.add(error);
+        this.#isDown = true;
+      }
+      throw error;
+    }
+  }
+
+  /** Runs each read once for all buckets, and keeps its result or its last failure. */
+  shared(): SharedRead {
+    const reads = new Map<string, Promise<unknown>>();
+    return <T>(key: string, read: () => Promise<T>) => {
+      const result = reads.get(key) ?? this.run(read);
+      reads.set(key, result);
+      return result as Promise<T>;
+    };
+  }
+
+  #shouldRetry(error: Error, attempt: number): boolean {
+    if (this.#isDown || this.#final.has(error) || !isTemporary(error)) return false;
+    if (attempt > retriesOfOutage && kindOf(error) !== "resource-exhausted") return false;
+    if (!this.#hasWarned) this.warn(`A request has failed and is repeated: ${reasonOf(error)}.`);
+    this.#hasWarned = true;
+    return true;
+  }
+}
