@@ -10,11 +10,16 @@ import { exceedsLimit, mebibyte, sizeLimits } from "./size-limits";
  */
 export function decodeText(bytes: Uint8Array, { fatal = true } = {}): string {
   const encoding = getBOMEncoding(bytes) ?? "utf-8";
+  const invalid = () => new Error(`it is not valid ${encoding.toUpperCase()} text. Save it as UTF-8`);
+  let text: string;
   try {
-    return new TextDecoder(encoding, { fatal }).decode(bytes);
+    text = new TextDecoder(encoding, { fatal }).decode(bytes);
   } catch {
-    throw new Error(`it is not valid ${encoding.toUpperCase()} text. Save it as UTF-8`);
+    throw invalid();
   }
+  // UTF-32, and UTF-16 without the mark, can decode without an error, but never without a NUL.
+  if (fatal && text.includes("\0")) throw invalid();
+  return text;
 }
 
 export function readTextFile(file: string, maxMiB: number): string {

@@ -115,5 +115,6 @@ describe("input of the commands", () => {
     assert.equal(await read(Buffer.from(marked, "utf16le")), "café");
     assert.equal(await read(Buffer.from(marked, "utf16le").swap16()), "café");
     await assert.rejects(read(Buffer.from("café", "latin1")), /not valid UTF-8/);
+    await assert.rejects(read(Buffer.from("{}", "utf16le")), /not valid UTF-8/);
   });
 });
