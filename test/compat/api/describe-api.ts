@@ -38,6 +38,8 @@ export async function describeApi(
     [
       ...[...entries, ...providers].map(moduleSource),
       ...Object.keys(bin).map((name) => source(checkout.bin(name))),
+      // No import leads to these, because each is loaded by its name.
+      ...ts.sys.readDirectory(checkout.root, [".ts"], [], ["cli/*/command.ts"]),
     ],
     { strict: true, target: ts.ScriptTarget.ES2024, module: ts.ModuleKind.NodeNext, types: [] },
   );
