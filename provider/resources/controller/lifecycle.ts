@@ -60,6 +60,7 @@ import {
   diff,
   emptyDataOf,
   recordOf,
+  requireSameSpec,
   rotatedEntry,
   survivesForcedReplacement,
 } from "./plan";
@@ -264,8 +265,10 @@ class Lifecycle {
       model.bucket &&
       mayBeForced &&
       survivesForcedReplacement(this.ctx, model.kind, state, state.protectData !== false)
-    )
+    ) {
+      if (deletion.isForced) requireSameSpec(model, state, deletion.history.inputs);
       objectUsage.use(uid);
+    }
     if (objectUsage.isUsed(uid)) {
       this.#warn(state, "the replacement uses the same object, so it was not recreated.");
       return;

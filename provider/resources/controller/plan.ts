@@ -141,7 +141,7 @@ export async function diff(
   model: ControlledKind,
   olds: ControlledOutputs,
   news: ControlledInputs,
-  { reason, history }: DiffStep,
+  { reason, history }: DiffStep<ControlledInputs, ControlledOutputs>,
 ): Promise<pulumi.dynamic.DiffResult> {
   // Before the engine deletes a claim, it diffs the accesses with these inputs unknown.
   if (isUnknown(news.claimUid) && isUnknown(news.spec)) {
@@ -222,7 +222,7 @@ export async function diff(
   }
   if (!rotates) {
     const accessClassName = history.options.__accessClassName;
-    planPrecondition(ctx, model, { olds, news, accessClassName }, account.record);
+    planPrecondition(ctx, model, { olds, news, accessClassName }, account.record, history);
   }
   if (!rotates && olds.credentials !== undefined && !olds.lost) warnOfGap(ctx, pathOf(olds));
   const replaces = [...new Set(changed.map((path) => path.replace(/\..*/, "")))];
@@ -252,19 +252,40 @@ export function survivesForcedReplacement(
   );
 }
 
+/**
+ * Call before a forced replacement keeps a claim's object. Its create would reject another spec, and every later update
+ * would repeat that create. `ignoreChanges` does not apply to a replacement.
+ */
+export function requireSameSpec(
+  model: ControlledKind,
+  olds: ControlledOutputs,
+  news: ControlledInputs = olds,
+): void {
+  const changed = specChanges(olds, news).join(", ");
+  if (changed === "" || olds.adopted) return;
+  throw new CosiError(
+    "SpecMismatch",
+    `A forced replacement keeps ${describe(model.kind, olds)}, but the program has another ${changed}. ` +
+      "Nothing was deleted. Run the update without forcing the replacement of the claim.",
+  );
+}
+
 /** The check is deferred until the first deletion, because the same update may create the namespace or the class. */
 function planPrecondition(
   ctx: RunContext,
   model: ControlledKind,
   replacement: Replacement,
   record: AccessRecord,
+  history: ControlledHistory,
 ): void {
   const { olds, news } = replacement;
   if (containsUnknown([news.namespace, news.name, news.spec, news.kubernetes])) return;
   const run = async () => {
     const client = await ctx.clusters.connect(news.kubernetes ?? {});
     const observer = new Observer(ctx, client, new Warnings(ctx.log, model.kind, news), model, news);
-    await requireCreatableSuccessor(observer, model, replacement);
+    // `ignoreChanges` hides a claim's new class from `diff`, but the second `check` and the create receive it.
+    const { spec } = (model.bucket && history.inputs) ?? news;
+    await requireCreatableSuccessor(observer, model, { ...replacement, news: { ...news, spec } });
   };
   let result: Promise<void> | undefined;
   record.expect({ precondition: () => (result ??= run()) });

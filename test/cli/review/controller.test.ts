@@ -71,6 +71,11 @@ describe("review and graph in controller mode", () => {
     assert.deepEqual([renamed("new"), renamed("old", { lost: true })], [[], []]);
   });
 
+  it("knows the policy of a replaced claim, which the program does not set", () => {
+    const [finding] = findingsOf(step("replace", claim, "c", photos, photos, bound("Delete")));
+    assert.deepEqual([finding?.what, finding?.policy], ["bucket gold-1 is deleted and replaced", "Delete"]);
+  });
+
   it("names the changed arguments of a replacement, but no hidden value", () => {
     const reasonOf = (inputs: object, reason: string) =>
       findingsOf({

@@ -50,7 +50,6 @@ describe("a value that goes missing, on MinIO", () => {
     await editInStore("");
     await up([], { command: "refresh" });
     assertCode(await failingUp([app(expiry())]), "DataProtected");
-    // The simulated engine does not copy ignored inputs from the state, so the program has the refreshed rule.
     await up([app(expiry(), { ignoreChanges: ["settings"] })]);
   });
 

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import type { Review } from "../../../../cli/review/review";
+import { stringAt } from "../../../../provider/kubernetes/fields";
+import { objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
 import { bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { reviewOf } from "../../../support/cli/review";
 import { assertCode } from "../../../support/errors";
@@ -16,7 +18,7 @@ const moved = { parent: { $resource: "parent" } };
 const aliased = { ...moved, aliases: [{ parent: { $resource: "stack" } }] };
 const printedAlias = "aliases: [{ parent: pulumi.rootStackResource }]";
 
-describe("the review of a move into a component, with a simulated engine and stand-in controllers", function () {
+describe("the next version of a component, with a simulated engine and stand-in controllers", function () {
   const stops: (() => Promise<void>)[] = [];
   let env: ControllerEnvironment, executor: Executor, stack: StackExecutor, namespace: string;
   let count = 0;
@@ -122,4 +124,35 @@ describe("the review of a move into a component, with a simulated engine and sta
       ],
     );
   });
+
+  for (const [input, kind, more] of [
+    ["bucketClassName", bucketClaimKind, { bucketAccessClassName: "keys" }],
+    ["storageClassName", objectBucketClaimKind, {}],
+  ] as const) {
+    it(`keeps an ignored ${input}, and checks the new one before a replacement`, async () => {
+      const program = (className: string, args = {}) => [
+        declare(
+          "AppBucket",
+          "photos",
+          { [input]: className, protectData: false, ...more, ...args },
+          { ignoreChanges: [input] },
+        ),
+      ];
+      const claims = async (where = namespace) =>
+        (await env.client.list(kind, { namespace: where })).map(({ spec }) => stringAt(spec, input));
+      await run(program("gold"));
+      assert.deepEqual((await review(program("safe"))).counts, {});
+
+      const forced = await run(program("safe"), "failed", { replace: `${kind.kind}::photos` });
+      assertCode(forced, "SpecMismatch", `spec.${input}`, "without forcing");
+      await run(program("safe"));
+
+      const other = { namespace: `${namespace}-other`, timeoutSeconds: 1 };
+      await env.cluster.createNamespace(other.namespace);
+      assert.match(await run(program("missing", other), "failed"), /Class missing/);
+      assert.deepEqual(await claims(), ["gold"]);
+      await run(program("safe", { namespace: other.namespace }));
+      assert.deepEqual([await claims(), await claims(other.namespace)], [[], ["safe"]]);
+    });
+  }
 });

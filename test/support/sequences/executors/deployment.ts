@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import { select } from "../../../../provider/util/select";
+import { readRecord } from "../../../../provider/util/values";
 import { wire, type Lifecycle, type Properties } from "../../lifecycle";
 import type { Invocation } from "./executor";
 import type { Goal, ProgramRun, Registration } from "./program-run";
@@ -163,7 +164,7 @@ export class Deployment {
     const { replace, isPreview } = this.options;
     const isForced = replace !== undefined && urn.endsWith(replace);
     const check = async (olds: Properties): Promise<Properties> => {
-      const { inputs, failures } = await provider.check(olds, goal.inputs);
+      const { inputs, failures } = await provider.check(olds, withIgnored(goal, olds));
       if (failures.length > 0) throw new Error(`${urn} has a problem: ${failures.join("\n")}`);
       return { ...inputs, ...select(goal.inputs, ["__provider"]) };
     };
@@ -289,6 +290,16 @@ export class Deployment {
   #isTarget(urn: string): boolean {
     return this.options.targets?.some((end) => urn.endsWith(end)) ?? true;
   }
+}
+
+/** Applies the dotted paths of `ignoreChanges`. A `check` without a state gets the program's inputs. */
+function withIgnored({ inputs, ignoreChanges = [] }: Goal, olds: Properties): Properties {
+  const reset = (now: Properties, old: Properties, [key = "", ...rest]: string[]): Properties => ({
+    ...now,
+    [key]: rest.length === 0 ? old[key] : reset(readRecord(now[key]), readRecord(old[key]), rest),
+  });
+  if (Object.keys(olds).length === 0) return inputs;
+  return ignoreChanges.reduce((now, path) => reset(now, olds, path.split(".")), inputs);
 }
 
 function linksOf({ urn, parent, dependencies, propertyDependencies, replaceWith }: Entry) {

@@ -40,6 +40,7 @@ export interface Goal {
   readonly replaceWith: readonly string[];
   readonly deleteBeforeReplace: boolean | undefined;
   readonly retainOnDelete?: boolean;
+  readonly ignoreChanges?: readonly string[];
   readonly replacementTrigger?: unknown;
 }
 
@@ -191,6 +192,7 @@ function goalOf(stack: string, request: RegisterResourceRequest, aliases: readon
     propertyDependencies,
     replaceWith,
     retainOnDelete: request.getRetainondelete() === true,
+    ignoreChanges: request.getIgnorechangesList(),
     replacementTrigger: wire({ value: request.getReplacementTrigger()?.toJavaScript() })["value"],
     deleteBeforeReplace: request.getDeletebeforereplacedefined()
       ? request.getDeletebeforereplace()
