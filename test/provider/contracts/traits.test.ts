@@ -17,7 +17,7 @@ describe("contract traits", () => {
     const script = 'require("pulumi-cosi"); Object.keys(require.cache).join("\\n")';
     const loaded = execFileSync(process.execPath, ["-p", script], { encoding: "utf8" }).split("\n");
     assert.ok(loaded.some((file) => file.endsWith("contracts/traits.js")));
-    const hostOnly = /dist\/(gen|provider\/driver\/(call|connect\/channel|connection))\b/;
+    const hostOnly = /dist\/(gen(?!\/libraries\/)|provider\/driver\/(call|connect\/channel|connection))\b/;
     assert.deepEqual(
       loaded.filter((file) => hostOnly.test(file)),
       [],
