@@ -7,8 +7,8 @@ import { InterruptedError } from "../run-pulumi";
 /** IAM allows fewer requests a second than the command sends, so a throttled request waits for up to a minute. */
 const backoff = { retries: 8, minTimeout: 200, randomize: true, maxRetryTime: 60_000 };
 
-/** Any other failure is final after 6 to 12 seconds. */
-const retriesOfOutage = 5;
+/** Any other failure is final after 6 to 12 seconds. A request that takes longer than that to fail is repeated once. */
+const outage = { retries: 5, milliseconds: 12_000 };
 
 /** Repeats the store requests of one run. */
 export class Retries {
@@ -26,12 +26,14 @@ export class Retries {
 
   /** @throws InterruptedError after Ctrl-C, and otherwise the request's last error. */
   async run<T>(request: () => Promise<T>): Promise<T> {
+    const start = performance.now();
     try {
       const result = await pRetry(request, {
         ...backoff,
         ...this.pauses,
         signal: this.interrupt,
-        shouldRetry: ({ error, attemptNumber }) => this.#shouldRetry(error, attemptNumber),
+        shouldRetry: ({ error, attemptNumber }) =>
+          this.#shouldRetry(error, attemptNumber, performance.now() - start),
       });
       this.#isDown = false;
       return result;
@@ -55,9 +57,10 @@ export class Retries {
     };
   }
 
-  #shouldRetry(error: Error, attempt: number): boolean {
+  #shouldRetry(error: Error, attempt: number, elapsed: number): boolean {
     if (this.#isDown || this.#final.has(error) || !isTemporary(error)) return false;
-    if (attempt > retriesOfOutage && kindOf(error) !== "resource-exhausted") return false;
+    const isOver = attempt > outage.retries || (attempt > 1 && elapsed > outage.milliseconds);
+    if (isOver && kindOf(error) !== "resource-exhausted") return false;
     if (!this.#hasWarned) this.warn(`A request has failed and is repeated: ${reasonOf(error)}.`);
     this.#hasWarned = true;
     return true;

@@ -1,3 +1,4 @@
+import { isAccountName } from "../../drivers/s3/core/user-names";
 import { isNearlyFull, quotaText, sizeText } from "../../provider/contracts/extension/quota";
 import { type Origin, originOf } from "../../provider/contracts/origin";
 import { pathOf } from "../../provider/kubernetes/object";
@@ -20,7 +21,10 @@ const claimColumns: Record<"bucket" | "account", Columns> = {
   account: {
     ACCESS: ({ access }) => access && pathOf(access),
     AGE: ({ createdAt }) => createdAt && ageOf(createdAt, Date.now()),
-    RIGHTS: ({ rights, bucket }) => (rights === undefined ? bucket && "unknown" : rights.join(",") || "none"),
+    RIGHTS: ({ rights, bucket, access }) => {
+      if (rights !== undefined) return rights.join(",") || "none";
+      return (bucket ?? access) && "unknown";
+    },
   },
 };
 
@@ -74,6 +78,12 @@ export function problemLines(
     const bucket = claims.length === 0 ? name : `${name} of ${claims.map(pathOf).join(", ")}`;
     return quotas.filter(isNearlyFull).map((quota) => `The bucket ${bucket} uses ${quotaText(quota)}.`);
   });
+  // MinIO and SeaweedFS 4.18 keep an account's record in its policy.
+  const unrecorded = accounts.flatMap(({ name, access, driver, problem }) =>
+    access !== undefined && isAccountName(name) && (driver ?? problem) === undefined
+      ? `The key ${name} of ${pathOf(access)} has lost its ownership record, so its rights are unknown. Someone may have overwritten its policy.`
+      : [],
+  );
   const unmeasured = buckets.filter(({ quotas = [] }) => quotas.some(({ used }) => used === undefined));
   const withAdvice = (lines: readonly string[], advice: string) =>
     lines.length === 0 ? [] : [...lines, advice];
@@ -82,6 +92,7 @@ export function problemLines(
       ofKeys,
       "Someone may have removed those rights or disabled the key to stop a leak. A rotation gives the access a new key with all of its rights.",
     ),
+    ...unrecorded,
     ...withAdvice(
       ofBuckets,
       "The store rejects uploads that exceed a quota. Delete objects, or raise the quota.",

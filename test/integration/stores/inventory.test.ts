@@ -305,6 +305,7 @@ for (const storeName of STORE_NAMES) {
         ];
         api.lists["bucketaccesses"] = Object.keys(grants).map((uid) => ({
           metadata: { namespace: "shop", name: uid, uid },
+          status: uid === "lost" ? { accountID: lost.accountId } : {},
         }));
         writes = [];
 
@@ -315,14 +316,14 @@ for (const storeName of STORE_NAMES) {
         const rights = report.accounts.flatMap(({ access, rights, lostRights }) =>
           access === undefined ? [] : [[access.name, `${String(rights)} / ${String(lostRights)}`]],
         );
-        // On SeaweedFS 4.18, a key that can write can also set the bucket's policy.
-        const more = storeName === "seaweedfs-4.18" ? ",configure" : "";
+        // On SeaweedFS 4.18, an `rw` key can set the bucket's policy, and the overwritten policy had the account's record.
+        const isOld = storeName === "seaweedfs-4.18";
         assert.deepEqual(Object.fromEntries(rights), {
-          rw: `list,read,write,delete${more} / `,
+          rw: `list,read,write,delete${isOld ? ",configure" : ""} / `,
           ro: "list,read / ",
-          wo: `write,delete${more} / `,
+          wo: "write,delete / ",
           ...(hasPrefixes && { narrow: "list,read,write / " }),
-          lost: "list,read / write,delete",
+          lost: isOld ? "undefined / undefined" : "list,read / write,delete",
         });
 
         // The SDK repeats an S3 or IAM request by itself, and the admin APIs have no such retries.
@@ -337,7 +338,9 @@ for (const storeName of STORE_NAMES) {
         assert.equal(code, 0, err);
         assert.doesNotMatch(err, /could not be read/);
         assert.deepEqual(out.match(/(?<=^The key \S+ of ).*$/gm), [
-          `shop/lost has lost these rights on bucket ${Bucket}: write, delete.`,
+          isOld
+            ? "shop/lost has lost its ownership record, so its rights are unknown. Someone may have overwritten its policy."
+            : `shop/lost has lost these rights on bucket ${Bucket}: write, delete.`,
         ]);
         assert.equal(out.includes(`The bucket ${Bucket} of shop/photos uses 97% of 1Mi.`), hasUse);
         assert.equal(out.includes("with a quota, so they may be full"), hasQuotas && !hasUse);
