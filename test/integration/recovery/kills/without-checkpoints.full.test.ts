@@ -48,7 +48,7 @@ const sample = sampleOf(
   ({ subject, point: { step, after } }) => [`${subject.name} ${step}`, `${step} ${after}`],
 );
 
-// These are the steps of "Large deployments" in docs/performance.md.
+// These are the steps of "Deploy without checkpoints" in docs/performance.md.
 for (const subject of subjects) {
   const pointsOf = (step: Point["step"]) =>
     sample.filter((one) => one.subject === subject && one.point.step === step).map(({ point }) => point);
