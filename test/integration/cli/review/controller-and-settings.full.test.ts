@@ -93,6 +93,7 @@ describe("review, graph and the policy pack on a real stack with controller mode
       [
         "mandatory cosi-max-buckets-per-access pulumi-nodejs:dynamic/cosi:BucketAccess: loki",
         "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi/controller:BucketClaim: photos",
+        "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi/controller:BucketClaim: renamed",
         "mandatory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Bucket: logs",
       ],
       result.text,
