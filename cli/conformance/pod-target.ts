@@ -5,6 +5,7 @@ import { openRelay } from "../../provider/driver/pod/relay";
 import type { PodSettings } from "../../provider/driver/pod/settings";
 import { listenPrivately, splice } from "../../provider/driver/pod/tunnel";
 import { ClusterPool } from "../../provider/kubernetes/cluster-pool";
+import { render } from "../../provider/util/errors";
 import { Logger } from "../../provider/util/logger";
 
 /** A driver in a Pod, exposed as a private local socket. Each connection gets its own exec stream. */
@@ -36,7 +37,7 @@ export async function openPodTarget(pod: PodSettings, timeoutMs: number): Promis
       } catch (error) {
         if (!(error instanceof ConnectFailure)) throw error;
         return {
-          message: `${error.message}. ${error.hint ?? ""}`,
+          message: `${error.message}. ${render(error.hint ?? "")}`,
           permanent: error.code !== status.UNAVAILABLE,
         };
       }

@@ -14,6 +14,7 @@ import {
   type S3Settings,
 } from "../../provider/driver/s3-settings";
 import { ClusterPool } from "../../provider/kubernetes/cluster-pool";
+import { render } from "../../provider/util/errors";
 import { Logger } from "../../provider/util/logger";
 import type { Terminal } from "../command";
 import { InputError } from "../input";
@@ -152,6 +153,8 @@ export async function withClusterStore<T>(
         throw error instanceof InputError ? (route.failure ?? error) : error;
       });
   } catch (error) {
-    throw error instanceof ConnectFailure ? new InputError(`${error.message}. ${error.hint ?? ""}`) : error;
+    throw error instanceof ConnectFailure
+      ? new InputError(`${error.message}. ${render(error.hint ?? "")}`)
+      : error;
   }
 }

@@ -8,6 +8,7 @@ import {
 import { LayoutError } from "../../provider/resources/bucket-access/credentials/secret-layouts";
 import { unknownNameAdvice } from "../../provider/resources/bucket-access/planning/store-bucket-name";
 import type { AppSecret } from "../../provider/resources/kubernetes/app-secret-resource";
+import { step } from "../../provider/util/errors";
 import { select } from "../../provider/util/select";
 import { nonEmpty } from "../../provider/util/values";
 import { validateInput } from "../kubernetes/validation";
@@ -52,8 +53,10 @@ export function standardKeys({ serviceAccountName }: AppAccessArgs): string[] {
  * If `--target` skips the access after a change of `serviceAccountName`, the access still has a key while the Secret
  * expects a role, or the reverse.
  */
-const targetAdvice =
-  "If you changed serviceAccountName, first apply that with `pulumi up`, without --target.";
+const targetAdvice = step(
+  "If you changed serviceAccountName, first apply that with `pulumi up`, without --target.",
+  { do: "updateAll" },
+);
 
 /**
  * Validates the Secret's arguments, and returns the function that declares the Secret once the component has its grant.
@@ -86,9 +89,10 @@ export function workloadSecret(
         if (!keyless) return { ...granted, ...known, protocol: "S3" };
         if (granted.webIdentity !== undefined)
           return { ...granted, ...known, accessKeyId: null, accessSecretKey: null };
-        throw new LayoutError(
-          `The driver returned no role. Remove serviceAccountName, or use cosi-driver-s3. ${targetAdvice}`,
-        );
+        throw new LayoutError([
+          "The driver returned no role. Remove serviceAccountName, or use cosi-driver-s3.",
+          targetAdvice,
+        ]);
       },
     );
     const allNames = validateInput<[string, string[] | undefined], string[]>(
@@ -161,9 +165,10 @@ function connectionOf(scope: AppScope, args: AppAccessArgs, grant: Grant) {
   const key = (value: pulumi.Output<string | null>) =>
     validateInput<string | null, string>(scope, value, (known) => {
       if (nonEmpty(known) !== undefined || args.serviceAccountName !== undefined) return known ?? "";
-      throw new LayoutError(
-        `The source returned no S3 key. Use a driver or class that issues S3 keys. ${targetAdvice}`,
-      );
+      throw new LayoutError([
+        "The source returned no S3 key. Use a driver or class that issues S3 keys.",
+        targetAdvice,
+      ]);
     });
   return {
     ...addressOf(scope, args, grant),

@@ -1,6 +1,7 @@
 // Adds to the error of a failed rotation which old keys still work. After a leak, the user has to know that.
 import { stringAt } from "../kubernetes/fields";
 import type { AccessRecord, Account } from "../run/access-records";
+import { withSentence } from "../util/errors";
 import { maybeRevokedSuffix } from "./messages";
 import type { WaitingKey } from "./waiting-key";
 
@@ -72,10 +73,7 @@ function validityOf(record: AccessRecord, key: WaitingKey): string {
 
 /** Keeps the error's class and partial state. Concurrent calls can share one error, so it is not changed. */
 function withSentences(error: Error, text: string): Error {
-  const [first = "", ...rest] = error.message.split("\n");
-  // Pulumi's progress display shows only the first line. But a line that ends in a command or a variable must stay as it is.
-  const lines = / [^\s=]+\.$/.test(first) ? [`${first} ${text}`, ...rest] : [first, ...rest, text];
-  const message = lines.join("\n");
+  const message = withSentence(error.message, text);
   return Object.create(error, {
     message: { value: message },
     stack: { value: error.stack },

@@ -4,7 +4,7 @@ import { describe, secretKind } from "../kubernetes/object";
 import { rollingKinds } from "../kubernetes/workloads";
 import type { RunContext } from "../run/context";
 import type { DeferredFailure } from "../run/old-keys";
-import { errorDetail, withCode, type ErrorCode } from "../util/errors";
+import { errorDetail, withCode, type ErrorCode, repeat, step, type Message } from "../util/errors";
 import { staysForPods, type Holders, type RevokeDecision } from "./decision";
 import type { GatheredFacts } from "./facts";
 import { workloadName } from "./restart";
@@ -15,7 +15,7 @@ import type { WaitingKey } from "./waiting-key";
 const maxNamedWorkloads = 20;
 export const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
 const releaseNow = `To release the key now, run \`pulumi up\` with ${waitVariable}=0.`;
-const lateAdvice = " If they still use it then, that update keeps it as a waiting key and succeeds.";
+const lateAdvice = "If they still use it then, that update keeps it as a waiting key and succeeds.";
 
 /** Warns that an old key stays valid, once per key and run. @param detail The rest of the sentence. */
 export function warnOfValidKey(
@@ -59,15 +59,19 @@ function nameList(names: readonly string[]): string {
 }
 
 /** The one error for everything that the deletes of old keys have noted. Its code is that of the most serious kind. */
-export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCode, string] {
-  const texts: Record<DeferredFailure["code"], (names: string) => string> = {
+export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCode, Message] {
+  const texts: Record<DeferredFailure["code"], (names: string) => Message> = {
     KeyStillValid: (names) =>
       `The driver reported a revoke, but the old keys of these accounts still work: ${names}. Delete those accounts ` +
       "in the store, because no later update tracks them.",
-    OldKeyInUse: (names) =>
-      `These workloads were not restarted, and their old key is revoked: ${names}. Restart them to give them the new key.`,
-    WorkloadUnavailable: (names) =>
-      `These workloads did not become available after their restart: ${names}. Fix them.`,
+    OldKeyInUse: (names) => [
+      `These workloads were not restarted, and their old key is revoked: ${names}.`,
+      step("Restart them to give them the new key.", { do: "restartWorkloads" }),
+    ],
+    WorkloadUnavailable: (names) => [
+      `These workloads did not become available after their restart: ${names}.`,
+      step("Fix them.", { do: "fixWorkloads" }),
+    ],
   };
   const codes = (Object.keys(texts) as DeferredFailure["code"][]).filter((code) =>
     failures.some((failure) => failure.code === code),
@@ -75,8 +79,8 @@ export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCod
   const sentences = codes.map((code) =>
     texts[code](nameList(failures.flatMap((failure) => (failure.code === code ? failure.subjects : [])))),
   );
-  const end = "Then run `pulumi up` again to finish the update, which fails for this only once.";
-  return [codes[0] ?? "OldKeyInUse", [...sentences, end].join(" ")];
+  const end = repeat("Then run `pulumi up` again to finish the update, which fails for this only once.");
+  return [codes[0] ?? "OldKeyInUse", [sentences, end]];
 }
 
 /** The progress line of a wait. Terminals cut a long line, so it starts with the workloads. */
@@ -112,7 +116,7 @@ function cutOffNotice(facts: GatheredFacts): string {
 type Obstacle = Extract<RevokeDecision, { action: "reject" }>["reason"] | "upcoming";
 
 /** Why a key with `waitForPods` is not released, and what to do. No later update can keep that key, so no overlap helps. */
-function explainHeldKey(reason: Obstacle, facts: GatheredFacts): string {
+function explainHeldKey(reason: Obstacle, facts: GatheredFacts): Message {
   if (reason === "unknown") {
     const advice =
       facts.holders === "forbidden" ? ` Allow listing Pods in ${facts.secret?.namespace ?? ""}.` : "";
@@ -125,17 +129,23 @@ function explainHeldKey(reason: Obstacle, facts: GatheredFacts): string {
       "change rotation.trigger first, and remove existingAccount afterwards."
     );
   }
-  return (
-    `because these workloads still use it: ${workloadsOf(facts)}.${formerSecretAdvice(facts)} Fix their rollout, restart them or let them ` +
-    `finish, then run \`pulumi up\` again. To wait longer, raise rotation.waitSeconds.${preventionAdvice(facts)}`
-  );
+  return [
+    `because these workloads still use it: ${workloadsOf(facts)}.`,
+    formerSecretAdvice(facts),
+    step(
+      "Fix their rollout, restart them or let them finish, then run `pulumi up` again.",
+      { do: "fixWorkloads" },
+      { do: "restartWorkloads" },
+    ),
+    `To wait longer, raise rotation.waitSeconds.${preventionAdvice(facts)}`,
+  ];
 }
 
 /** Why a key stays valid, and what to do. */
-export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""): [ErrorCode, string] {
+export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""): [ErrorCode, Message] {
   const proviso = newKeyProviso(facts, successor);
   if (facts.waitsForPods === true && reason !== "notGranted" && reason !== "notInSecret")
-    return ["OldKeyHeld", `${explainHeldKey(reason, facts)} ${releaseNow}${proviso}`];
+    return ["OldKeyHeld", [explainHeldKey(reason, facts), `${releaseNow}${proviso}`]];
   switch (reason) {
     case "notGranted":
       return [
@@ -155,32 +165,49 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
       ];
     case "upcoming":
     case "leaving": {
-      const slow = reason === "leaving" ? " If it is only slow, raise rotation.waitSeconds." : "";
+      const slow = reason === "leaving" ? "If it is only slow, raise rotation.waitSeconds." : "";
       const postpone =
         reason === "leaving" && facts.listed === true
-          ? " If this program contains the fix, raise rotation.overlapHours until it is applied."
+          ? "If this program contains the fix, raise rotation.overlapHours until it is applied."
           : "";
       return [
         "OldKeyHeld",
-        `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}.` +
-          `${formerSecretAdvice(facts)} Fix their rollout or let it finish, then run \`pulumi up\` again.${slow}${postpone} ${revokeNow}`,
+        [
+          `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}.`,
+          formerSecretAdvice(facts),
+          step("Fix their rollout or let it finish, then run `pulumi up` again.", { do: "fixWorkloads" }),
+          slow,
+          postpone,
+          revokeNow,
+        ],
       ];
     }
     case "held":
     case "staying":
       return [
         "OldKeyHeld",
-        `${stillInUse(facts)}${facts.listed === true || successor === "" ? "" : lateAdvice}` +
-          `${preventionAdvice(facts)} ${revokeNow}` +
-          (facts.listed === true ? ' If they reload the Secret, set rotation.whenInUse to "revoke".' : ""),
+        [
+          stillInUse(facts),
+          facts.listed === true || successor === "" ? "" : lateAdvice,
+          preventionAdvice(facts).trim(),
+          revokeNow,
+          facts.listed === true ? 'If they reload the Secret, set rotation.whenInUse to "revoke".' : "",
+        ],
       ];
     case "reissue":
       return [
         "OldKeyHeld",
-        `because granting the same account again can end the key that these workloads use: ` +
-          `${workloadsOf(facts)}. Instead of --replace, change rotation.trigger. If the state is older than ` +
-          `${secretOf(facts)}, import the newer one. To reissue the key anyway, repeat the command with ` +
-          `${waitVariable}=0, then restart the workloads.`,
+        [
+          `because granting the same account again can end the key that these workloads use: ${workloadsOf(facts)}.`,
+          step("Instead of --replace, change rotation.trigger.", { do: "rotate" }),
+          step(`If the state is older than ${secretOf(facts)}, import the newer one.`, {
+            do: "importNewerState",
+          }),
+          step(
+            `To reissue the key anyway, repeat the command with ${waitVariable}=0, then restart the workloads.`,
+            { do: "repeatWith", variable: waitVariable, value: "0" },
+          ),
+        ],
       ];
   }
 }
@@ -191,27 +218,30 @@ function newKeyProviso(facts: GatheredFacts, successor: string): string {
   return mayBeUnread ? ` Do that only if ${secretOf(facts)} has the new key.` : "";
 }
 
-export function stillInUse(facts: GatheredFacts): string {
-  return (
-    `because these workloads still use it: ${workloadsOf(facts, "staying")}.${formerSecretAdvice(facts)} ` +
-    "Restart them or let them finish, then run `pulumi up` again."
-  );
+export function stillInUse(facts: GatheredFacts): Message {
+  return [
+    `because these workloads still use it: ${workloadsOf(facts, "staying")}.`,
+    formerSecretAdvice(facts),
+    step("Restart them or let them finish, then run `pulumi up` again.", { do: "restartWorkloads" }),
+  ];
 }
 
 /**
  * After a change of `secretName`, a restart alone does not help a workload that still names the former Secret: its new Pods
- * cannot start, or read no new key. The sentence starts with a space, to be appended.
+ * cannot start, or read no new key.
  */
-function formerSecretAdvice(facts: GatheredFacts): string {
-  const { holders, onFormerSecret = [] } = facts;
+function formerSecretAdvice(facts: GatheredFacts): Message {
+  const { holders, secret, onFormerSecret = [] } = facts;
   if (typeof holders !== "object") return "";
   const pods = [...holders.leaving, ...holders.upcoming, ...holders.staying].filter(
     (pod) =>
       onFormerSecret.includes(pod) && pod.terminatesAt === undefined && pod.workload.obstacle !== "Job",
   );
-  return pods.length === 0
-    ? ""
-    : ` The Pods of ${workloadNames(pods)} use a former Secret, so first make sure that their Pod template names ${secretOf(facts)}.`;
+  if (pods.length === 0 || secret === undefined) return "";
+  return step(
+    `The Pods of ${workloadNames(pods)} use a former Secret, so first make sure that their Pod template names ${secretOf(facts)}.`,
+    { do: "useSecret", workloads: pods.map(workloadName), namespace: secret.namespace, name: secret.name },
+  );
 }
 
 /** Advice on how later rotations can restart the Pods that stay. Each sentence starts with a space, to be appended. */
@@ -247,9 +277,15 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
   if (workloadsOf(facts) !== "") {
     const advice =
       cause === "removal"
-        ? " They have no access until they restart with another key."
-        : `${formerSecretAdvice(facts)} Restart them, unless they reload the Secret.${preventionAdvice(facts)}`;
-    const text = `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}.${advice}`;
+        ? "They have no access until they restart with another key."
+        : [
+            formerSecretAdvice(facts),
+            `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`,
+          ];
+    const text = [
+      `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}.`,
+      advice,
+    ];
     const warning = facts.adopted === true ? releasedKeyWarning(facts) : text;
     ctx.log.warn("access", access, withCode("OldKeyInUse", warning));
   }

@@ -10,7 +10,7 @@ import { describe, pathOf, secretKind, type KubernetesObject } from "../kubernet
 import { replicasOf, rollingKinds } from "../kubernetes/workloads";
 import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { CosiError, withCode } from "../util/errors";
+import { CosiError, step, withCode } from "../util/errors";
 import { lastPodCount, pauseUntilPoll } from "./pod-list";
 import {
   isRestartedFor,
@@ -176,12 +176,11 @@ export async function awaitRestart(
 ): Promise<void> {
   const workloads = (await watchRestart(ctx, restart, wait)).join(", ");
   if (workloads === "") return;
-  throw new RejectedError(
-    "WorkloadUnavailable",
-    `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}. ` +
-      `Fix the workload, then run \`pulumi up\` again. If its rollout is only slow, ` +
-      `raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
-  );
+  throw new RejectedError("WorkloadUnavailable", [
+    `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}.`,
+    step("Fix the workload, then run `pulumi up` again.", { do: "fixWorkloads" }),
+    `If its rollout is only slow, raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
+  ]);
 }
 
 /**

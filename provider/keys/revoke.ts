@@ -4,7 +4,7 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { CosiError, withCode } from "../util/errors";
+import { CosiError, withCode, render, type Step } from "../util/errors";
 import { decideByEvidence, decideRevoke, isUrgent, type KeyEvidence, type RevokeDecision } from "./decision";
 import {
   gatherReissueFacts,
@@ -68,10 +68,10 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
   if (decision.action !== "revoke" && !isAdopted) await markLeftBehind(ctx, old, facts);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts, successor?.name);
-    throw new RejectedError(
-      code,
-      `Account ${key.accountId} of access ${account.label} was not ${isAdopted ? "released" : "revoked"}, ${reason}`,
-    );
+    throw new RejectedError(code, [
+      `Account ${key.accountId} of access ${account.label} was not ${isAdopted ? "released" : "revoked"},`,
+      reason,
+    ]);
   }
   if (decision.action === "keep") reportKeptKey(ctx, old, decision.reason, facts);
   if (isAdopted) warnOfHolders(ctx, account.label, facts);
@@ -179,7 +179,7 @@ function reportKeptKey(
   const suffix = isProvenByPods(old, listed, facts) ? "" : maybeRevokedSuffix(listed);
   // This warning repeats in every update, so it names only the usual remedy. The manual lists the others under its code.
   const because = reason === "staying" ? stillInUse(facts) : explain(reason, facts)[1];
-  warnOfValidKey(ctx, account.label, key, `${suffix}, ${because}${deadline}`);
+  warnOfValidKey(ctx, account.label, key, `${suffix}, ${render(because)}${deadline}`);
 }
 
 /** True if Pods have held a listed key ever since its replacement. No earlier update can have revoked such a key. */
@@ -264,7 +264,7 @@ export async function permitReissue(
   const decision = decideRevoke(facts);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts);
-    throw facts.error ?? new RejectedError(code, `Access ${account.label} was not granted, ${reason}`);
+    throw facts.error ?? new RejectedError(code, [`Access ${account.label} was not granted,`, reason]);
   }
   if (facts.error === undefined) warnOfHolders(ctx, account.label, facts);
 }
@@ -309,7 +309,7 @@ export async function permitEarlyRelease(ctx: RunContext, account: Account): Pro
   const decision = decideRevoke(facts);
   if (decision.action !== "reject") return;
   const [code, reason] = explain(decision.reason, facts);
-  throw new RejectedError(code, `The key of access ${account.label} was not released, ${reason}`);
+  throw new RejectedError(code, [`The key of access ${account.label} was not released,`, reason]);
 }
 
 /** The facts about an adopted key that its Secret still has. */
@@ -330,7 +330,7 @@ export async function requireNoReadersSince(
   ctx: RunContext,
   secret: WorkloadSecret,
   since: number,
-  advice?: string,
+  advice?: Step,
 ): Promise<void> {
   const startedAt = Date.now();
   const [decision, facts] = await settle(ctx, secret.name, () =>
@@ -343,12 +343,12 @@ export async function requireNoReadersSince(
         : "keeps the component's key, which";
     const reason =
       advice !== undefined && decision.reason === "staying"
-        ? `because these workloads still use it: ${workloadsOf(facts, "staying")}. ${advice} ${revokeNow}`
+        ? [`because these workloads still use it: ${workloadsOf(facts, "staying")}.`, advice, revokeNow]
         : explain(decision.reason, facts)[1];
-    throw new RejectedError(
-      "RevertedKeyInUse",
-      `${describe(secretKind, secret)} ${outcome} stays valid, ${reason}`,
-    );
+    throw new RejectedError("RevertedKeyInUse", [
+      `${describe(secretKind, secret)} ${outcome} stays valid,`,
+      reason,
+    ]);
   }
   warnOfHolders(ctx, secret.name, facts);
 }

@@ -1,5 +1,6 @@
 // Tells the user how to delete an object that has this package's finalizers, on which a plain `kubectl delete` hangs.
 import { shellWord } from "../../gen/libraries";
+import { step, type Action, type Message } from "../util/errors";
 import type { KubernetesClient } from "./client";
 import { hasFinalizer, type KubernetesKind, type KubernetesObject } from "./object";
 import { usageOfData, userKinds, type Claimant, type Usage } from "./object-users";
@@ -16,19 +17,27 @@ export function deleteAdvice(
   object: KubernetesObject,
   usage: Usage,
   alternative: string,
-): string {
-  if (usage.is === "used") return `Do not delete it, because ${usage.reason}. ${alternative}.`;
+): Message {
+  const { namespace, name } = object.metadata;
+  const rename: Action = { do: "chooseName", of: kind.kind };
+  const remove: Action = { do: "deleteObject", kind: kind.kind, namespace, name };
+  if (usage.is === "used")
+    return [`Do not delete it, because ${usage.reason}.`, step(`${alternative}.`, rename)];
   if (usage.is === "unknown") {
-    return (
-      `It is unknown whether an access or a claim uses it, because ${usage.reason}. ` +
-      `${alternative}, or fix that cause and run the command again.`
-    );
+    return [
+      `It is unknown whether an access or a claim uses it, because ${usage.reason}.`,
+      step(`${alternative}, or fix that cause and run the command again.`, rename, { do: "repeat" }),
+    ];
   }
   const own = (object.metadata.finalizers ?? []).filter((finalizer) =>
     userKinds.some(({ finalizers }) => finalizer.startsWith(finalizers)),
   );
-  if (own.length === 0) return `${alternative}, or delete it first.`;
-  return `${alternative}, or remove its finalizers (${own.join(", ")}) and delete it first: ${forceDeleteCommand(kind, object, own)}`;
+  if (own.length === 0) return step(`${alternative}, or delete it first.`, rename, remove);
+  return step(
+    `${alternative}, or remove its finalizers (${own.join(", ")}) and delete it first: ${forceDeleteCommand(kind, object, own)}`,
+    rename,
+    remove,
+  );
 }
 
 /** {@link deleteAdvice} for a Secret or ConfigMap whose name the claimant needs. */
@@ -38,7 +47,7 @@ export async function takenNameAdvice(
   object: KubernetesObject,
   claimant: Claimant,
   alternative: string,
-): Promise<string> {
+): Promise<Message> {
   return deleteAdvice(kind, object, await usageOfData(client, kind, object, claimant), alternative);
 }
 

@@ -1,3 +1,4 @@
+import { step, type Action, type Message } from "../util/errors";
 import type { KubernetesClient } from "./client";
 import { takenNameAdvice } from "./delete-advice";
 import { RejectedError } from "./kubernetes-error";
@@ -22,7 +23,7 @@ import {
   stackIdProblem,
   type StackOwner,
 } from "./ownership";
-import { aliasInError } from "../util/alias-option";
+import { aliasInError, type FormerName } from "../util/alias-option";
 import { splitUrn } from "../util/type-token";
 import type { StackIdentity } from "./stack-identity";
 
@@ -50,15 +51,25 @@ export async function requireNameAvailable(
   if (resource === undefined || writers.some((known) => known.resource === resource)) return found;
   if (identity.isAliasOf(writer.resource, resource)) return found;
   // An alias cannot turn one kind of component into another, such as a claim into a static Bucket.
+  const urn = writer.resource;
+  const alias = aliasOf(resource, urn);
+  const rename: Action = { do: "chooseName", of: kind.kind };
   const advice =
-    ownTypeOf(resource) === ownTypeOf(writer.resource)
-      ? `If you renamed it to ${JSON.stringify(writer.resource)}, add ${aliasOf(resource, writer.resource)}. ` +
-        "Otherwise choose another name."
-      : `Choose another name for ${JSON.stringify(writer.resource)}.`;
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack. ${advice}`,
-  );
+    ownTypeOf(resource) === ownTypeOf(urn)
+      ? [
+          step(`If you renamed it to ${JSON.stringify(urn)}, add ${aliasInError(alias)}.`, {
+            do: "addAlias",
+            urn,
+            former: resource,
+            alias,
+          }),
+          step("Otherwise choose another name.", rename),
+        ]
+      : step(`Choose another name for ${JSON.stringify(urn)}.`, rename);
+  throw new RejectedError("ForeignObject", [
+    `${describe(kind, reference)} belongs to the resource ${JSON.stringify(resource)} of this stack.`,
+    advice,
+  ]);
 }
 
 /** @throws RejectedError if the Secret or ConfigMap has no ownerReference to `owner`. */
@@ -70,12 +81,11 @@ export async function requireOwnedByUid(
   advice?: string,
 ): Promise<void> {
   if (isOwnedByUid(object, owner.uid)) return;
-  throw new RejectedError(
-    "ForeignObject",
+  throw new RejectedError("ForeignObject", [
     `${describe(kind, object.metadata)} exists and does not belong to ${owner.kind} ${owner.name} (no ` +
-      `ownerReference has its UID ${owner.uid}). ` +
-      (advice ?? (await takenNameAdvice(client, kind, object, owner, "Choose another name"))),
-  );
+      `ownerReference has its UID ${owner.uid}).`,
+    advice ?? (await takenNameAdvice(client, kind, object, owner, "Choose another name")),
+  ]);
 }
 
 /** The type in a URN below the stack, without the types of the parents. */
@@ -92,11 +102,10 @@ function requireStackOwns(
 ): void {
   if (stacks.some((stack) => belongsToStack(found, stack, uid))) return;
   const [stack] = stacks;
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}. ` +
-      remedy(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
-  );
+  throw new RejectedError("ForeignObject", [
+    `${describe(kind, found.metadata)} exists and ${describeOwner(found, stack)}.`,
+    remedy(found, kind, { ...stack, had: stacks.length > 1 && uid === null }),
+  ]);
 }
 
 /** Returns the object's UID if any resource of the stack has recorded it, otherwise the caller's own `uid`. */
@@ -109,11 +118,11 @@ export function recordedUidOf(
 }
 
 /** The `aliases` option that maps a component's old URN to its new one. */
-function aliasOf(before: string, now: string): string {
+function aliasOf(before: string, now: string): FormerName {
   const [type, name] = splitUrn(before);
   const [typeNow, nameNow] = splitUrn(now);
   const parent = type.includes("$") ? "<URN of the previous parent>" : null;
-  return aliasInError({ ...(name === nameNow ? {} : { name }), ...(type === typeNow ? {} : { parent }) });
+  return { ...(name === nameNow ? {} : { name }), ...(type === typeNow ? {} : { parent }) };
 }
 
 /** Describes the owner of a foreign object, as the predicate of a sentence. */
@@ -144,12 +153,16 @@ function remedy(
   found: KubernetesObject,
   kind: KubernetesKind,
   stack: StackOwner & { readonly had: boolean },
-): string {
+): Message {
+  const rename: Action = { do: "chooseName", of: kind.kind };
   const stackId = stack.kubernetes?.stackId ?? "";
   // Never suggest deleting another stack's object: that would delete its data.
-  const other = belongsToOtherStack(found, stack)
-    ? "Choose another name, remove it from that stack, or move it here with `pulumi state move`."
-    : "Choose another name, or delete it first.";
+  const other = step(
+    belongsToOtherStack(found, stack)
+      ? "Choose another name, remove it from that stack, or move it here with `pulumi state move`."
+      : "Choose another name, or delete it first.",
+    rename,
+  );
   const { [ownerAnnotation]: owner } = found.metadata.annotations ?? {};
   const liveStackId = stackIdOf(found);
   // Without a recorded UID, this may be the stack's own object with all annotations removed.
@@ -159,10 +172,14 @@ function remedy(
       : owner === stack.owner;
   if (!mayBeOwned || stackId === "" || (stack.owner ?? "") === "") return other;
   if (liveStackId !== undefined && liveStackId !== stackId && stackIdProblem(liveStackId) === undefined) {
-    return (
-      `${other} If that state or its CustomResourceDefinitions resource was lost, adopt all of its objects ` +
-      `with the module's install({ stackId: ${JSON.stringify(liveStackId)} })`
-    );
+    return [
+      other,
+      step(
+        "If that state or its CustomResourceDefinitions resource was lost, adopt all of its objects " +
+          `with the module's install({ stackId: ${JSON.stringify(liveStackId)} })`,
+        { do: "set", input: "stackId", value: liveStackId },
+      ),
+    ];
   }
   const { namespace, name, annotations } = found.metadata;
   const where = namespace === undefined ? "" : ` -n ${namespace}`;
@@ -173,10 +190,10 @@ function remedy(
     ([key, value]) => annotations?.[key] !== value,
   );
   const given = missing.map(([key, value]) => `${key}=${value}`).join(" ");
-  return (
-    `If it belongs to someone else, choose another name. If it belongs to this stack, run: kubectl annotate ` +
-    `--overwrite${where} ${resource} ${name} ${given}`
-  );
+  return [
+    step("If it belongs to someone else, choose another name.", rename),
+    `If it belongs to this stack, run: kubectl annotate --overwrite${where} ${resource} ${name} ${given}`,
+  ];
 }
 
 /** The recorded owner of an object. */

@@ -1,5 +1,5 @@
 import { describe, type KubernetesKind, type ObjectReference } from "./object";
-import { CosiError, type ErrorCode } from "../util/errors";
+import { CosiError, type ErrorCode, repeat } from "../util/errors";
 import { isTlsError, isUntrustedCertificate } from "../util/tls-trust";
 
 /** Reason for a request that was not sent because credentials could not be loaded. */
@@ -46,11 +46,10 @@ export class KubernetesError extends CosiError {
     const next = isConnectionFailure(failure) ? connectionRemedy(failure) : requestRemedy(failure);
     const origin =
       isConnectionFailure(failure) && failure.origin !== undefined ? ` (${failure.origin.text})` : "";
-    super(
-      codeOf(failure),
-      `${failure.verb} ${describe(failure.kind, failure.reference)}: ${code}${failure.reason}: ` +
-        `${message}${origin}. ${next}, then run the command again.`,
-    );
+    super(codeOf(failure), [
+      `${failure.verb} ${describe(failure.kind, failure.reference)}: ${code}${failure.reason}: ${message}${origin}.`,
+      repeat(`${next}, then run the command again.`),
+    ]);
   }
 
   /** Only a 404 from the API server counts. One from a proxy does not prove that the object is gone. */

@@ -1,4 +1,4 @@
-import { CosiError } from "../util/errors";
+import { CosiError, revert } from "../util/errors";
 import { pathOf } from "./object";
 
 /** Who calls the driver: Pulumi (`direct`), or the cluster's COSI controller or bucket operator (`controller`). */
@@ -11,9 +11,9 @@ export type Mode = "direct" | "controller";
 export function rejectModeChange(olds: { mode?: Mode; namespace?: string; name?: string }, mode: Mode): void {
   const { mode: stored = "direct", namespace, name } = olds;
   if (name === undefined || stored === mode) return;
-  throw new CosiError(
-    "ModeChanged",
-    `${pathOf({ namespace, name })} was created with mode "${stored}" and cannot change to "${mode}". Revert mode. ` +
-      "To migrate, retain the bucket, remove the claim, and bind a new claim to the existing bucket.",
-  );
+  throw new CosiError("ModeChanged", [
+    `${pathOf({ namespace, name })} was created with mode "${stored}" and cannot change to "${mode}".`,
+    revert("Revert mode."),
+    "To migrate, retain the bucket, remove the claim, and bind a new claim to the existing bucket.",
+  ]);
 }

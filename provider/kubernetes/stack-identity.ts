@@ -1,4 +1,4 @@
-import { CosiError } from "../util/errors";
+import { CosiError, revert } from "../util/errors";
 import { isRecord, isUnknown } from "../util/values";
 import type { KubernetesObject } from "./object";
 import { isOwnedByStack, type StackOwner } from "./ownership";
@@ -64,12 +64,13 @@ export class StackIdentity {
       ? this.#installedClusters.has(`${stackId} ${from}`)
       : isSameId || [...this.#installedIds].some((id) => id === stackId || isUnknown(id));
     if (isDeclared) return;
-    throw new CosiError(
-      "InstallationRenamed",
-      "This resource was created with a CustomResourceDefinitions resource that was since renamed or replaced. " +
-        "If you changed mode or resourceName in install(), revert it; `pulumi stack` lists the previous name. " +
-        `To rename it on the same cluster, or to continue after --replace, set stackId: "${stackId}" in install().`,
-    );
+    throw new CosiError("InstallationRenamed", [
+      "This resource was created with a CustomResourceDefinitions resource that was since renamed or replaced.",
+      revert(
+        "If you changed mode or resourceName in install(), revert it; `pulumi stack` lists the previous name.",
+      ),
+      `To rename it on the same cluster, or to continue after --replace, set stackId: "${stackId}" in install().`,
+    ]);
   }
 
   /**

@@ -12,6 +12,7 @@ import {
 } from "../kubernetes/object";
 import { isOwnedByUid } from "../kubernetes/ownership";
 import type { RunContext } from "../run/context";
+import { step } from "../util/errors";
 import { accountsOf, isRevokeSent, type AccountKey } from "./account-record";
 import type { AccessObjects, CredentialDetector } from "./model";
 import { revokeSentAnnotation } from "./pending-operation";
@@ -58,9 +59,10 @@ export function requireValidCredentials(
   const isActive =
     records.length === 0 || records.some((record) => record.state === "active" && !isRevokeSent(record));
   if (isActive && !isRevoked && !hasAnnotation(owner, revokeSentAnnotation)) return;
-  throw new RejectedError(
-    "CredentialsRevoked",
-    `The Secret was not written because the account of ${describe(kind, owner.metadata)} may already be revoked. ` +
-      "Run `pulumi up --refresh` to issue new credentials, or `pulumi destroy` to finish the deletion.",
-  );
+  throw new RejectedError("CredentialsRevoked", [
+    `The Secret was not written because the account of ${describe(kind, owner.metadata)} may already be revoked.`,
+    step("Run `pulumi up --refresh` to issue new credentials, or `pulumi destroy` to finish the deletion.", {
+      do: "refresh",
+    }),
+  ]);
 }

@@ -6,7 +6,7 @@ import {
   type ExpiryRule,
 } from "../contracts/extension/expiry-rules";
 import type { Settings } from "../contracts/extension/settings";
-import { CosiError } from "../util/errors";
+import { CosiError, step } from "../util/errors";
 import { quote } from "../util/quote";
 import { containsUnknown, readStringMap, sameValue } from "../util/values";
 
@@ -79,12 +79,11 @@ export function guardFilters(
     const lost = new Set(earlier.flatMap(({ filter }) => lostConditions(filter, rule.filter)));
     if (lost.size === 0) continue;
     const [objects, part] = isEmpty(rule.filter) ? ["Every object", ""] : ["More objects", "a part of "];
-    throw new CosiError(
-      "DataProtected",
+    throw new CosiError("DataProtected", [
       `${objects} of bucket ${bucket} would expire, because ${rule.label} has lost ${part}its filter ` +
-        `(${[...lost].join(", ")}). Check whether an output or a configuration value is missing, and restore the filter. ` +
-        "If the change is deliberate or a revert, give the rule a new id.",
-    );
+        `(${[...lost].join(", ")}). Check whether an output or a configuration value is missing, and restore the filter.`,
+      step("If the change is deliberate or a revert, give the rule a new id.", { do: "renameRule" }),
+    ]);
   }
 }
 

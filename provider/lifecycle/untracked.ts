@@ -1,5 +1,6 @@
 import { removeFinalizersCommand } from "../kubernetes/delete-advice";
 import { describe, type KubernetesKind, type KubernetesObject } from "../kubernetes/object";
+import { step, type Message } from "../util/errors";
 
 export function presentFinalizers({ metadata }: KubernetesObject, own: readonly string[]): string[] {
   return own.filter((finalizer) => metadata.finalizers?.includes(finalizer) === true);
@@ -21,12 +22,13 @@ export function untrackedMessage(
   finalizers: readonly string[],
   what: string,
   canAbandon = true,
-): string {
-  return (
+): Message {
+  const command = removeFinalizersCommand(kind, object, finalizers);
+  return [
     `${describe(kind, object.metadata)} was not deleted: it may have ${what} in the backend (finalizers: ${finalizers.join(", ")}) ` +
-    `that is not in the state (${untrackedCauses}). Run \`pulumi up\` first with the resource declared, then destroy it.` +
-    (canAbandon
-      ? ` To delete only the Kubernetes object, first run: ${removeFinalizersCommand(kind, object, finalizers)}`
-      : "")
-  );
+      `that is not in the state (${untrackedCauses}). Run \`pulumi up\` first with the resource declared, then destroy it.`,
+    canAbandon
+      ? step(`To delete only the Kubernetes object, first run: ${command}`, { do: "kubectl", command })
+      : "",
+  ];
 }

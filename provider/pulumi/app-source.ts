@@ -1,5 +1,5 @@
 import type { RunContext } from "../run/context";
-import { CosiError } from "../util/errors";
+import { CosiError, revert } from "../util/errors";
 import { isAppBucketUrn } from "../util/type-token";
 import { readRecord, readString } from "../util/values";
 
@@ -16,15 +16,16 @@ export async function rejectSourceChange(ctx: RunContext, olds: object, news: ob
   const [before, after] = [sourceOf(olds), sourceOf(news)];
   if (before === undefined || after === undefined || before === after) return;
   const data = (await ctx.state.read())?.dataOf(componentOf(olds));
-  const advice =
+  const change = `AppBucket ${component.replace(/^.*?cosi:index:AppBucket::/, "")} was created with ${before} and cannot change to ${after}`;
+  const message =
     data === "requested"
-      ? " in place. It has never received a bucket. Remove it from the program, run `pulumi up`, and add it again."
-      : ", which would provide a new, empty bucket. Revert the change. To migrate, declare a second AppBucket, " +
-        `copy the data${data === "provided" ? "" : " if there is any"}, and then remove this one.`;
-  throw new CosiError(
-    "SourceChanged",
-    `AppBucket ${component.replace(/^.*?cosi:index:AppBucket::/, "")} was created with ${before} and cannot change to ${after}${advice}`,
-  );
+      ? `${change} in place. It has never received a bucket. Remove it from the program, run \`pulumi up\`, and add it again.`
+      : [
+          `${change}, which would provide a new, empty bucket.`,
+          revert(),
+          `To migrate, declare a second AppBucket, copy the data${data === "provided" ? "" : " if there is any"}, and then remove this one.`,
+        ];
+  throw new CosiError("SourceChanged", message);
 }
 
 function componentOf(inputs: object): string {

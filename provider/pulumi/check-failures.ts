@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import { withCode, type ErrorCode } from "../util/errors";
+import { withCode, type ErrorCode, type Message } from "../util/errors";
 import { isUnknown } from "../util/values";
 
 /**
@@ -10,15 +10,15 @@ export class CheckFailures {
   readonly #failures: pulumi.dynamic.CheckFailure[] = [];
 
   /** Reports `[code] property reason`. */
-  add(property: string, reason: string, code: ErrorCode = "InvalidArgument"): void {
-    this.#failures.push({ property: "", reason: withCode(code, `${property} ${reason}`.trimStart()) });
+  add(property: string, reason: Message, code: ErrorCode = "InvalidArgument"): void {
+    this.#failures.push({ property: "", reason: withCode(code, [property, reason]) });
   }
 
   /** Validates a value, unless it is absent or unknown. */
   validate<T>(
     property: string,
     value: T | undefined,
-    problem: (value: T) => string | undefined,
+    problem: (value: T) => Message | undefined,
     code?: ErrorCode,
   ): void {
     if (value === undefined || isUnknown(value)) return;

@@ -133,7 +133,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
       }),
     diff: (id, olds, news) => call(ctx, news, () => provider.diff(id, readState(olds), readInputs(news))),
     create: (inputs) =>
-      call(ctx, inputs, async ({ storeOutputs }) => {
+      operate(ctx, inputs, async ({ storeOutputs }) => {
         ctx.moves.beginCreate();
         const { outs, ...result } = await provider.create(readInputs(inputs));
         return { ...result, ...(outs === undefined ? {} : { outs: storeOutputs(outs) }) };
@@ -158,11 +158,11 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         throw error;
       }),
     update: (id, olds, news) =>
-      call(ctx, news, async ({ storeOutputs }) => {
+      operate(ctx, news, async ({ storeOutputs }) => {
         const { outs } = await provider.update(id, readState(olds), readInputs(news));
         return outs === undefined ? {} : { outs: storeOutputs(outs) };
       }),
-    delete: (id, props) => call(ctx, props, () => provider.delete(id, readState(props))),
+    delete: (id, props) => operate(ctx, props, () => provider.delete(id, readState(props))),
   };
 }
 
@@ -196,10 +196,14 @@ interface Encoders {
   readonly storeOutputs: Encoder;
 }
 
+/** {@link call} for a create, update or delete. */
+const operate: typeof call = (ctx, given, method) => call(ctx, given, method, true);
+
 async function call<Result>(
   ctx: RunContext,
   given: object | undefined,
   method: (encoders: Encoders) => Promise<Result>,
+  isOperation = false,
 ): Promise<Result> {
   exitWithEngine();
   const isEncoded = given !== undefined && hasHidden(given);
@@ -209,7 +213,7 @@ async function call<Result>(
     return await method({ storeInputs, storeOutputs });
   } catch (thrown) {
     // The partial state of a failed resource is stored too.
-    const error = withProperties(await withReplaceWithAdvice(ctx, thrown), storeOutputs);
+    const error = withProperties(await withReplaceWithAdvice(ctx, thrown, isOperation), storeOutputs);
     throw engineAddress() === undefined ? error : errorForHost(error, ctx.log.secrets);
   }
 }

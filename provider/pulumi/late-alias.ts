@@ -2,7 +2,7 @@
 // afterwards, and removes the old resource. Neither a preview nor a provider call shows that the alias was ignored.
 import type { RunContext } from "../run/context";
 import { returnByRename, unusedAliasesInput } from "../util/alias-option";
-import { CosiError, withCode } from "../util/errors";
+import { CosiError, withCode, step, type Step } from "../util/errors";
 import { belowStack, childUrn, isOwnComponentUrn, splitUrn } from "../util/type-token";
 import { readRecord, readString } from "../util/values";
 import type { Aliased } from "./aliased";
@@ -51,6 +51,11 @@ export async function findLateAlias(ctx: RunContext, firstUrn: string): Promise<
   return aliasesAmong(ctx, names).find(({ urn }) => present.has(urn));
 }
 
+/** @param urn The resource whose alias Pulumi has ignored. @param to The name under which the state has the data. */
+export function toReturnByRename(urn: string, to: string): Step {
+  return step(`${returnByRename(to)}.`, { do: "rename", urn, to });
+}
+
 function aliasesAmong(ctx: RunContext, names: readonly string[]): LateAlias[] {
   return [...ctx.records.unusedAliases].flatMap(([urn, aliases]) =>
     aliases.filter((alias) => names.includes(alias)).map((alias) => ({ urn, alias })),
@@ -82,10 +87,11 @@ export async function rejectLateAlias(
   const late = await findLateAlias(ctx, firstUrn);
   const successor = splitUrn(late?.urn ?? "::")[1];
   if (late === undefined || ctx.moves.leaveData.accepts(names, [successor])) return;
-  throw new CosiError(
-    "DataLeftBehind",
+  throw new CosiError("DataLeftBehind", [
     `"${late.alias}" is an alias of "${late.urn}", but an earlier update created that resource without it, so Pulumi ` +
-      `ignores it. The resource has another ${noun}, which started empty, and the data is still in ${id}. ` +
-      `${returnByRename(late.alias)}. To adopt the ${noun} instead, ${adoption}. ${ctx.moves.leaveData.advice(id, successor)}`,
-  );
+      `ignores it. The resource has another ${noun}, which started empty, and the data is still in ${id}.`,
+    toReturnByRename(late.urn, late.alias),
+    `To adopt the ${noun} instead, ${adoption}.`,
+    ctx.moves.leaveData.advice(id, successor),
+  ]);
 }

@@ -6,8 +6,8 @@ import { settingsOf, storedCluster, type KubernetesTarget } from "../kubernetes/
 import type { RunContext } from "../run/context";
 import type { EmptyData, MoveNotes, NewData, Outline, SecretName } from "../run/data-moves";
 import type { DataGraph, SecretUse, StoredData } from "../run/stored-data";
-import { aliasInError } from "../util/alias-option";
-import { CosiError } from "../util/errors";
+import { aliasInError, type FormerName } from "../util/alias-option";
+import { CosiError, revert, step } from "../util/errors";
 import { childUrn, describeUrn, splitUrn } from "../util/type-token";
 import { containsUnknown, isUnknown } from "../util/values";
 
@@ -145,26 +145,36 @@ function moveError(ctx: RunContext, data: NewData, old: StoredData, user: string
   const sentences = [
     `${user} would move from the ${noun} ${id} to a new, empty one. The program no longer declares ` +
       `${former}${former === subject ? " under its former parent" : ""}, which has the data, and ${subject} takes its place.`,
-    isDeleted && `The deletion policy may then delete ${id}.`,
-    alias && `If you renamed or moved the resource, ${when}add ${alias} to ${subject}.`,
+    isDeleted ? `The deletion policy may then delete ${id}.` : "",
+    alias
+      ? step(`If you renamed or moved the resource, ${when}add ${aliasInError(alias)} to ${subject}.`, {
+          do: "addAlias",
+          urn,
+          former: old.urn,
+          alias,
+        })
+      : "",
     `To adopt the ${noun}${alias ? " instead" : ""}, ${data.adoption(id, old.name ?? id)}.`,
     isDeleted
-      ? `To start empty, first apply the policy Retain or protectData: false to ${former}, in a separate update.`
+      ? step(
+          `To start empty, first apply the policy Retain or protectData: false to ${former}, in a separate update.`,
+          { do: "unprotectFirst", urn: old.urn },
+        )
       : ctx.moves.leaveData.advice(id, resourceName(data)),
   ];
-  return new CosiError(isDeleted ? "DataProtected" : "DataLeftBehind", sentences.filter(Boolean).join(" "));
+  return new CosiError(isDeleted ? "DataProtected" : "DataLeftBehind", sentences);
 }
 
 /** The option that makes the resource with this URN the owner of the old data. An alias cannot change the type. */
-function aliasFor(old: StoredData, urn: string): string | undefined {
+function aliasFor(old: StoredData, urn: string): FormerName | undefined {
   const [[oldTypes, oldName], [types, name]] = [splitUrn(old.urn), splitUrn(urn)];
   const type = types.split("$").at(-1) ?? "";
   if (childUrn(old.parent, type, oldName) !== old.urn) return undefined;
   const isTopLevel = oldTypes === type;
-  return aliasInError({
+  return {
     ...(oldName !== name && { name: oldName }),
     ...(oldTypes !== types && { parent: isTopLevel ? null : old.parent }),
-  });
+  };
 }
 
 function nameOf({ urn }: StoredData): string {
@@ -201,10 +211,9 @@ export function rejectEmptyReplacement({ moves }: RunContext, replacement: Empty
   const target =
     replacement.mayExist === true ? `${name}, which is created empty unless it exists` : "a new, empty one";
   const isDistinct = typeof name === "string" && !isUnknown(name) && !old.includes(name);
-  throw new CosiError(
-    "DataLeftBehind",
-    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to ${target}. ` +
-      `No data is copied. To keep using the data, revert the change${adoption === undefined ? "" : `, or ${adoption}`}. ` +
-      moves.leaveData.advice(old[0], isDistinct ? name : resourceNames[0]),
-  );
+  throw new CosiError("DataLeftBehind", [
+    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to ${target}. No data is copied.`,
+    revert(`To keep using the data, revert the change${adoption === undefined ? "" : `, or ${adoption}`}.`),
+    moves.leaveData.advice(old[0], isDistinct ? name : resourceNames[0]),
+  ]);
 }

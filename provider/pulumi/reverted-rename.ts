@@ -4,11 +4,11 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, type KubernetesKind, type ObjectReference } from "../kubernetes/object";
 import type { RunContext } from "../run/context";
 import type { StoredResource } from "../run/stack-state";
-import { aliasInError, returnByRename } from "../util/alias-option";
-import { CosiError } from "../util/errors";
+import { aliasInError } from "../util/alias-option";
+import { CosiError, step, type Message, type Step } from "../util/errors";
 import { belowStack, isAppAccessUrn, isAppBucketUrn, isAppDatabaseUrn, splitUrn } from "../util/type-token";
 import type { Aliased } from "./aliased";
-import { findLateAlias } from "./late-alias";
+import { findLateAlias, toReturnByRename } from "./late-alias";
 
 /**
  * Call before a new resource resumes an object that has its component's annotation. An alias leaves that annotation
@@ -32,10 +32,10 @@ export async function rejectRevertedRename(
   if (renames === undefined) warnOfSkippedCheck(ctx, resource);
   const renamed = renames?.find(({ createdAs, name }) => createdAs === resource && name === object.name);
   if (renamed === undefined) return;
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(kind, object)} was not changed. ${explain(renamed, resource)}`,
-  );
+  throw new RejectedError("ForeignObject", [
+    `${describe(kind, object)} was not changed.`,
+    explain(renamed, resource),
+  ]);
 }
 
 /**
@@ -56,10 +56,10 @@ export async function rejectMissingAlias(
     ({ createdAs, current }) => aliases.includes(createdAs) && belowStack(current) !== urn,
   );
   if (renamed === undefined) return;
-  throw new CosiError(
-    "DataProtected",
-    `${explain(renamed, urn)} To start without its ${namesNewData ? "data" : "Secret"}, remove the existing aliases instead.`,
-  );
+  throw new CosiError("DataProtected", [
+    explain(renamed, urn),
+    `To start without its ${namesNewData ? "data" : "Secret"}, remove the existing aliases instead.`,
+  ]);
 }
 
 /**
@@ -79,7 +79,7 @@ export async function rejectDeletionByRevert(
   if (late !== undefined)
     throw startedEmpty(
       `${subject} was not deleted: it belongs to "${late.alias}", which is an alias of "${late.urn}".`,
-      late.alias,
+      toReturnByRename(late.urn, late.alias),
     );
   if (!protectData) return;
   const [urn] =
@@ -97,16 +97,16 @@ export async function rejectDeletionByRevert(
   );
   const hasOwnEntry = resources.some(({ current }) => belowStack(current) === urn);
   if (deleted === undefined || !(isRenamed(deleted) || hasOwnEntry)) return;
-  throw startedEmpty(kept, belowStack(deleted.current));
+  throw startedEmpty(kept, toReturnByRename(urn, belowStack(deleted.current)));
 }
 
 /** @param former The URN, below the stack, that has the data. */
-function startedEmpty(kept: string, former: string): CosiError {
-  return new CosiError(
-    "DataProtected",
-    `${kept} That resource started empty, because it got its name without an alias. ${returnByRename(former)}. ` +
-      "To delete the data instead, only remove the aliases.",
-  );
+function startedEmpty(kept: string, toReturn: Step): CosiError {
+  return new CosiError("DataProtected", [
+    `${kept} That resource started empty, because it got its name without an alias.`,
+    toReturn,
+    "To delete the data instead, only remove the aliases.",
+  ]);
 }
 
 /**
@@ -122,7 +122,7 @@ export async function withAliasAdvice(
   const urn = belowStack(component ?? "");
   const renamed = (await renamesIn(ctx))?.find(({ createdAs }) => createdAs === urn);
   if (renamed === undefined) throw error;
-  const text = `No key was granted, because that could end a key that Pods use. ${explain(renamed, urn)}`;
+  const text = ["No key was granted, because that could end a key that Pods use.", explain(renamed, urn)];
   throw new RejectedError("OldKeyHeld", text);
 }
 
@@ -134,14 +134,15 @@ function warnOfSkippedCheck(ctx: RunContext, urn: string): void {
   ctx.log.warn("resource", urn, `skipped the check for a reverted rename, because ${ctx.state.failure}.`);
 }
 
-function explain({ createdAs, current }: StoredResource, urn: string): string {
+function explain({ createdAs, current }: StoredResource, urn: string): Message {
   const [type, name] = splitUrn(belowStack(current));
   // The reverted program may not have the parent any more.
-  const option = type === splitUrn(urn)[0] ? aliasInError({ name }) : `aliases: [${JSON.stringify(current)}]`;
-  return (
-    `An earlier update renamed "${createdAs}" to "${belowStack(current)}", which Pulumi would now delete. ` +
-    `To revert the rename, add ${option} to "${urn}".`
-  );
+  const alias = type === splitUrn(urn)[0] ? { name } : current;
+  const option = typeof alias === "string" ? `aliases: [${JSON.stringify(alias)}]` : aliasInError(alias);
+  return [
+    `An earlier update renamed "${createdAs}" to "${belowStack(current)}", which Pulumi would now delete.`,
+    step(`To revert the rename, add ${option} to "${urn}".`, { do: "revertRename", urn, alias }),
+  ];
 }
 
 function isRenamed({ createdAs, current }: StoredResource): boolean {

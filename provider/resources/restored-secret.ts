@@ -15,7 +15,7 @@ import type { AccessRecord, KeyNotes } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { firstAccountOf, type DriverAccess, type DriverResource } from "../run/resource-id";
 import type { History } from "../run/steps";
-import { CosiError, withCode } from "../util/errors";
+import { CosiError, withCode, step } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
 
 /**
@@ -131,9 +131,13 @@ async function nameInUse(
 
 function lostSecretName(component: string, former: string): CosiError {
   const [, name] = splitUrn(component);
-  return new CosiError(
-    "NameRequired",
-    `"${component}" was renamed, and the state no longer has the name of its Secret. To restore the Secret under its ` +
-      `first name, set ${secretNameInput(former)}. Otherwise set ${secretNameInput(name)}.`,
-  );
+  return new CosiError("NameRequired", [
+    `"${component}" was renamed, and the state no longer has the name of its Secret.`,
+    step(`To restore the Secret under its first name, set ${secretNameInput(former)}.`, {
+      do: "restoreNames",
+      resource: name,
+      secret: former,
+    }),
+    `Otherwise set ${secretNameInput(name)}.`,
+  ]);
 }

@@ -1,7 +1,7 @@
 // Stops a rotation that is meant to end a key, if the driver hands out that key again. Both modes use it.
 import { isTriggered, type RotationSchedule } from "../keys/waiting-key";
 import type { Account } from "../run/access-records";
-import { CosiError } from "../util/errors";
+import { CosiError, revert } from "../util/errors";
 import { isSameLogin } from "./bucket-access/credentials/login";
 
 /** What a grant has returned. */
@@ -32,10 +32,9 @@ export function requireOtherKey(
       ? ""
       : ` The new account ${accountId} was not revoked, because that could end the key that workloads use. If you revert, delete it in the store once that key is unused.`;
   const deletion = object === undefined ? "" : ` delete ${object},`;
-  throw new CosiError(
-    "KeyStillValid",
+  throw new CosiError("KeyStillValid", [
     `The driver returned the old key of access ${replaced.label} again, so the new rotation.trigger cannot end it.` +
-      `${leftover} Replace the key in the store and in the driver's configuration,${deletion} and run pulumi up. ` +
-      "To keep the key, revert rotation.trigger.",
-  );
+      `${leftover} Replace the key in the store and in the driver's configuration,${deletion} and run pulumi up.`,
+    revert("To keep the key, revert rotation.trigger."),
+  ]);
 }

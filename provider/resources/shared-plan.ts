@@ -1,6 +1,7 @@
 // The steps of `check` and `diff` that buckets and accesses share.
 import * as pulumi from "@pulumi/pulumi";
 import type { Parameters } from "../pulumi/secret-input";
+import { step, type Message } from "../util/errors";
 import { sameValue, isRecord, containsUnknown, isUnknown } from "../util/values";
 import { modelNamed } from "./model-registry";
 import { currentReference, isOtherDriver, sameReference } from "./driver/driver-reference";
@@ -137,7 +138,7 @@ export function duplicateNameProblem(
   ownership: OwnershipIndex,
   kind: string,
   { driver, name, history }: Sender,
-): string | undefined {
+): Message | undefined {
   const { parent, objects, takeOwnershipFrom } = history.inputs ?? {};
   if (name === undefined || containsUnknown([name, parent])) return undefined;
   const other = ownership.reserveName({ driver, ids: [[name]] }, history.id);
@@ -151,9 +152,18 @@ export function duplicateNameProblem(
   // An adopted bucket has the name that the store gave it, so its resource cannot choose another.
   const advice =
     takeOwnershipFrom === undefined
-      ? `Give one of them another ${input}. After a rename, change the new resource.`
-      : 'Only one resource can own a bucket. To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain".';
-  return `${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${describeResource(other)}. ${advice}`;
+      ? step(`Give one of them another ${input}. After a rename, change the new resource.`, {
+          do: "chooseName",
+          of: kind,
+        })
+      : [
+          "Only one resource can own a bucket.",
+          step('To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain".', {
+            do: "remove",
+            input: "takeOwnershipFrom",
+          }),
+        ];
+  return [`${JSON.stringify(name)} is also sent to ${to} by the ${kind} ${describeResource(other)}.`, advice];
 }
 
 /** Pulumi never encrypts resource ids, so a secret name that becomes one is exposed. */

@@ -1,5 +1,6 @@
 // The stack's configuration `cosi:leaveData` maps the name of data that an update leaves behind to its successor.
 import { shellWord } from "../../gen/libraries";
+import { step, type Step } from "./errors";
 import { isRecord, tryParseJson } from "./values";
 
 export const leaveDataKey = "cosi:leaveData";
@@ -39,13 +40,17 @@ export class LeaveData {
   }
 
   /** The sentence with the command that accepts a move. */
-  advice(old: string, successor: string): string {
+  advice(old: string, successor: string): Step {
     const reset = this.#isMalformed
       ? `remove the present value, which is not a map, with \`pulumi config rm ${leaveDataKey}\`. Then `
       : "";
     // Without `--plaintext`, the CLI rejects a generated name as a possible secret if the key contains a word such as "pass".
     const command = `pulumi config set --path ${shellWord(`${leaveDataKey}[${JSON.stringify(old)}]`)} ${shellWord(successor)} --plaintext`;
-    return `To leave the data on purpose, ${reset}run \`${command}\`.`;
+    return step(`To leave the data on purpose, ${reset}run \`${command}\`.`, {
+      do: "leaveData",
+      old,
+      successor,
+    });
   }
 }
 

@@ -1,3 +1,4 @@
+import { render, type Message } from "./errors";
 import { SecretMask } from "./secrets/secret-mask";
 
 /** Writes messages for the user, with every known secret masked. */
@@ -22,8 +23,8 @@ export class Logger {
   }
 
   /** Warns once per run. @param key Identifies repeated warnings. Defaults to the whole line. */
-  warn(kind: string, name: string, message: string, key?: string): void {
-    const line = this.secrets.apply(`warning: ${kind} ${name}: ${message}`);
+  warn(kind: string, name: string, message: Message, key?: string): void {
+    const line = this.secrets.apply(`warning: ${kind} ${name}: ${render(message)}`);
     if (this.#warned.has(key ?? line)) return;
     this.#warned.add(key ?? line);
     this.#write(line);

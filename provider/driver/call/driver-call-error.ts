@@ -47,10 +47,10 @@ export class DriverCallError extends CosiError {
   constructor(readonly details: DriverCallErrorDetails) {
     const { rpc, verb, code, errorName, reason, subject, driver } = details;
     const [, ...rest] = reason.trim().split("\n");
-    const summary = render(withAdvice(details));
-    const named = errorName === undefined || summary.includes(errorName) ? "" : ` (${errorName})`;
+    const summary = withAdvice(details);
+    const named = errorName === undefined || render(summary).includes(errorName) ? "" : ` (${errorName})`;
     const call = `${rpc}: ${codeName(code)}${named}${describeAttempts(details)} [${subject}, ${driver}]`;
-    super(details.errorCode ?? "DriverCallFailed", `${summary}${bucketObjectHint(verb, reason)}`, {
+    super(details.errorCode ?? "DriverCallFailed", [summary, bucketObjectHint(verb, reason)], {
       diagnostics: [...rest, call].join("\n"),
     });
     this.call = call;

@@ -1,8 +1,18 @@
 import { status } from "@grpc/grpc-js";
 import type { ContractName, ContractTerms, InputAdvice, UnaryMethod, Verb } from "../../contracts/contract";
+import type { FailureReason } from "../../contracts/failure-report";
 import { contractOf } from "../../contracts/registry";
 import { sentence } from "../../util/error-text";
-import { asksFor, partsOf, step, type Message } from "../../util/errors";
+import {
+  asksFor,
+  partsOf,
+  step,
+  type Message,
+  repeat,
+  revert,
+  type Action,
+  type Step,
+} from "../../util/errors";
 import type { DriverOutput } from "../process/driver-output";
 import { causeOf, mapTexts } from "./cause";
 import type { DriverCallErrorDetails, Failure } from "./driver-call-error";
@@ -11,9 +21,10 @@ import type { DriverCallErrorDetails, Failure } from "./driver-call-error";
 type Hints = Partial<Record<Verb, Message>> & { readonly other: Message };
 
 const checkLog = step("Check the driver's log.", { do: "readLog" });
-const retry = "Fix the reported problem, then retry.";
-const checkStore = "Check that the store is running and reachable.";
-const checkDriver = "Check that the driver is running and can reach its store.";
+const retry = repeat("Fix the reported problem, then retry.");
+const checkStore = step("Check that the store is running and reachable.", { do: "checkStore" });
+const checkDriver = step("Check that the driver is running and can reach its store.", { do: "checkStore" });
+const chooseName = { do: "chooseName", of: "bucket" } as const;
 /** These requests come from the state or have no arguments, so the user cannot correct them. */
 const storedRequestHints = {
   delete: ["The request uses the stored inputs of the create.", checkLog],
@@ -38,9 +49,13 @@ const defaultHints = (
       status.NOT_FOUND,
       {
         create: "Create the missing resource in the store, or correct the parameter that refers to it.",
-        grant:
-          `Check that the ${object} exists in the store, and check ${advice?.existingId ?? existingId(properties)} if it was adopted. ` +
-          `If this stack created it, \`pulumi up --replace <URN of the ${object}>\` creates an empty one.`,
+        grant: [
+          step(
+            `Check that the ${object} exists in the store, and check ${advice?.existingId ?? existingId(properties)} if it was adopted.`,
+            { do: "correct", input: "existingBucketId" },
+          ),
+          toRecreate(object),
+        ],
         revoke: "Check whether the account still exists in the store.",
         other: checkLog,
       },
@@ -48,13 +63,18 @@ const defaultHints = (
     [
       status.ALREADY_EXISTS,
       {
-        create:
-          "The name is in use, by another owner or with different settings. Revert the arguments, " +
-          `${nameTaken({ object, properties }, advice)}.`,
-        grant:
-          "The name is in use with different settings. Revert the arguments, " +
-          (advice === undefined ? "choose another name, adopt the account with existingAccount, " : "") +
-          "or delete the account in the store.",
+        create: [
+          "The name is in use, by another owner or with different settings.",
+          revert(`Revert the arguments, ${nameTaken({ object, properties }, advice)}.`, chooseName),
+        ],
+        grant: [
+          "The name is in use with different settings.",
+          revert(
+            "Revert the arguments, " +
+              (advice === undefined ? "choose another name, adopt the account with existingAccount, " : "") +
+              "or delete the account in the store.",
+          ),
+        ],
         other: checkLog,
       },
     ],
@@ -68,7 +88,10 @@ const defaultHints = (
     [
       status.FAILED_PRECONDITION,
       {
-        delete: `Resolve the reported condition. Usually the ${object} is not empty: remove ${content}. ${toKeepData(advice)}`,
+        delete: [
+          `Resolve the reported condition. Usually the ${object} is not empty: remove ${content}.`,
+          toKeepData(advice),
+        ],
         identify: checkLog,
         other: `Resolve the reported condition of the store or the ${object}.`,
       },
@@ -80,7 +103,13 @@ const defaultHints = (
     [
       status.UNIMPLEMENTED,
       {
-        delete: `This driver cannot delete ${object}s. Set ${advice?.policyInput ?? "deletionPolicy"} to "Retain", run pulumi up, then destroy and delete the ${object} in the store.`,
+        delete: [
+          `This driver cannot delete ${object}s.`,
+          step(
+            `Set ${advice?.policyInput ?? "deletionPolicy"} to "Retain", run pulumi up, then destroy and delete the ${object} in the store.`,
+            { do: "retain" },
+          ),
+        ],
         revoke:
           "This driver cannot revoke access. Delete the account in the store, then remove the resource with pulumi state delete.",
         other: "This driver does not implement the RPC. Check which contract it serves.",
@@ -89,26 +118,40 @@ const defaultHints = (
     [
       status.DATA_LOSS,
       {
-        other: "The driver reports data loss. Inspect the store before you retry.",
+        other: ["The driver reports data loss.", repeat("Inspect the store before you retry.")],
       },
     ],
     [
       status.ABORTED,
       {
-        other: `Another operation on this ${object} is in progress. Wait for it to finish, then retry.`,
+        other: [
+          `Another operation on this ${object} is in progress.`,
+          repeat("Wait for it to finish, then retry."),
+        ],
       },
     ],
     [status.RESOURCE_EXHAUSTED, { other: "Wait for capacity or raise the quota." }],
     [status.UNAVAILABLE, { other: checkDriver }],
     [
       status.DEADLINE_EXCEEDED,
-      { other: `${checkDriver} If the call needs more time, raise the Driver's callTimeoutSeconds.` },
+      { other: [checkDriver, "If the call needs more time, raise the Driver's callTimeoutSeconds."] },
     ],
     [status.CANCELLED, { other: checkDriver }],
   ]);
 
-function toKeepData(advice?: InputAdvice): string {
-  return `To keep the data, set ${advice?.policyInput ?? "deletionPolicy"} to "Retain" and run pulumi up.`;
+/** For a bucket or database that the store has lost. */
+export function toRecreate(object: string): Step {
+  return step(
+    `If this stack created it, \`pulumi up --replace <URN of the ${object}>\` creates an empty one.`,
+    { do: "replace" },
+  );
+}
+
+function toKeepData(advice?: InputAdvice): Step {
+  return step(
+    `To keep the data, set ${advice?.policyInput ?? "deletionPolicy"} to "Retain" and run pulumi up.`,
+    { do: "retain" },
+  );
 }
 
 function nameTaken(
@@ -143,19 +186,31 @@ export function withAdvice(
 ): Message {
   const { code, report, terms, verb, advice, hint } = details;
   const general = hint ?? defaultHint(code, terms, verb, advice);
-  const said = `${causeOf(details)}.`;
-  if (report?.advice === undefined) return [said, general];
+  if (report?.advice === undefined) return [`${causeOf(details)}.`, general];
+  const actions = (report.reason && actionsOf[report.reason]) ?? [];
+  const said = [`${report.cause};`, step(`${report.advice.replace(/\.$/, "")}.`, ...actions)];
   const cause = `${report.cause}.`;
   if (report.reason === "NotEmpty" && verb === "delete")
-    return [cause, toKeepData(advice), sentence(report.advice)];
+    return [cause, toKeepData(advice), step(sentence(report.advice), ...actions)];
   // The driver does not know the inputs that choose a name or credentials, so the advice that names them wins.
   if (report.reason === "CredentialsRejected" && code === status.UNAUTHENTICATED) return [cause, general];
   if (report.reason === "NameTaken" && code === status.ALREADY_EXISTS && hint === undefined)
-    return [cause, verb === "create" ? sentence(nameTaken(terms, advice)) : general];
+    return [cause, verb === "create" ? step(sentence(nameTaken(terms, advice)), chooseName) : general];
   const isFiller =
     hint === retry || hint === checkStore || (hint === undefined && codesWithOwnAdvice.includes(code));
   return isFiller ? said : [said, general];
 }
+
+/** What a bundled driver's own advice asks for. */
+const actionsOf: Partial<Record<FailureReason, readonly Action[]>> = {
+  AdditionalBucketMissing: [{ do: "remove", input: "additionalBuckets" }],
+  Foreign: [{ do: "deleteBucket" }, { do: "forget", of: "bucket" }],
+  NameTaken: [chooseName],
+  NotEmpty: [{ do: "emptyBucket" }],
+  ObjectsRemain: [{ do: "emptyBucket" }],
+  ParameterRejected: [{ do: "remove", input: "parameters" }],
+  UnprovenObjects: [{ do: "emptyBucket" }, { do: "forget", of: "bucket" }],
+};
 
 const codesWithOwnAdvice: readonly number[] = [status.ALREADY_EXISTS, status.FAILED_PRECONDITION];
 
@@ -185,7 +240,7 @@ export async function withOutput(
   if (rewritten.reason !== reason) {
     const hint =
       code === status.FAILED_PRECONDITION || failure.final === true
-        ? "Correct the Driver and run pulumi up."
+        ? step("Correct the Driver and run pulumi up.", { do: "correctDriver" })
         : retry;
     return { ...rewritten, hint };
   }
@@ -212,7 +267,7 @@ export const missingBucketObject =
 export function bucketObjectHint(verb: Verb | undefined, reason: string): string {
   if ((verb !== "delete" && verb !== "revoke") || !missingBucketObject.test(reason)) return "";
   return (
-    " This driver reads a COSI Bucket object whose name is the bucket's id. An AppBucket creates it if you may get, create and " +
+    "This driver reads a COSI Bucket object whose name is the bucket's id. An AppBucket creates it if you may get, create and " +
     "delete Buckets in the driver's cluster, so check your kubeconfig and rights. For an ObjectBucketClaim, set bucketMirror: true " +
     "or PULUMI_COSI_BUCKET_MIRROR=1. For a cosi.Bucket, add a cosi.objectstorage.BucketMirror with that name and the " +
     "bucket's parameters to its dependsOn. Run `pulumi up` after changing the program."

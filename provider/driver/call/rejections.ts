@@ -11,7 +11,7 @@ import {
   unrecordedMetadata,
   wrongStoreMetadata,
 } from "../../contracts/metadata";
-import { withCode } from "../../util/errors";
+import { withCode, repeat, repeatWith, step, type Message } from "../../util/errors";
 import type { Logger } from "../../util/logger";
 import type { StatusError } from "../connect/channel";
 import type { Failure } from "./driver-call-error";
@@ -23,12 +23,16 @@ import {
 } from "./store-scope";
 
 /** What to do about a bucket that the stack created, but that has no ownership record. */
-export function confirmationAdvice(bucketId: string): string {
-  return (
-    "Check the bucket's objects. If it is yours, confirm that by running pulumi up once with " +
-    `${acceptBucketVariable}=${bucketId}. If it is not yours, remove the bucket and its accesses from the program and ` +
-    "run pulumi up, which revokes their keys and never deletes the bucket. You can then add it again under another name."
-  );
+export function confirmationAdvice(bucketId: string): Message {
+  return [
+    "Check the bucket's objects.",
+    repeatWith(acceptBucketVariable, bucketId, "If it is yours, confirm that by running pulumi up once with"),
+    step(
+      "If it is not yours, remove the bucket and its accesses from the program and run pulumi up, which revokes their " +
+        "keys and never deletes the bucket. You can then add it again under another name.",
+      { do: "startAnew", bucketId },
+    ),
+  ];
 }
 
 /** For a user who must end a leaked key before there is time to find out whose bucket it is. */
@@ -53,16 +57,22 @@ export function readRejection(
   const reason = log.secrets.apply(given);
   const failure = { code, reason, undecodable: false };
   if (misconfigured !== undefined) {
-    const hint = "Correct the driver's configuration, then run the command again.";
+    const hint = repeat("Correct the driver's configuration, then run the command again.");
     return { ...failure, final: true, noEffect: misconfigured === nothingChanged, hint };
   }
   if (override !== undefined) {
     // The driver's message then says what the store lacks.
     const isOverridable = ![noOverride, ...(scope?.expected?.accepted?.split(",") ?? [])].includes(override);
     const hint = isOverridable
-      ? "Configure the driver for the original store. If this is that store or its replacement, run the command again with " +
-        `${acceptStoreVariable}=${override}.`
-      : "Then repeat the command. To go back instead, restore the Driver's earlier settings.";
+      ? [
+          step("Configure the driver for the original store.", { do: "useOriginalStore" }),
+          repeatWith(
+            acceptStoreVariable,
+            override,
+            "If this is that store or its replacement, run the command again with",
+          ),
+        ]
+      : [repeat(), "To go back instead, restore the Driver's earlier settings."];
     const storeOverride = isOverridable ? override : undefined;
     return { ...failure, errorCode: "WrongStore", unprocessed: true, storeOverride, hint };
   }
@@ -78,20 +88,27 @@ export function readRejection(
   }
   if (unrecorded !== undefined) {
     const hint =
-      verb === "revoke" ? "Then repeat the command." : "Then run `pulumi up --refresh` to get a new key.";
+      verb === "revoke"
+        ? repeat()
+        : step("Then run `pulumi up --refresh` to get a new key.", { do: "refresh" });
     return { ...failure, errorCode: "RecordMissing", hint };
   }
   if (unrecordedBucket !== undefined) {
-    const hint = `${confirmationAdvice(unrecordedBucket)} ${revocationAdvice}`;
+    const hint = [confirmationAdvice(unrecordedBucket), revocationAdvice];
     return { ...failure, errorCode: "RecordMissing", unprocessed: true, unrecordedBucket, hint };
   }
   if (found === undefined) return undefined;
   const [kind, owner = ""] = found.split(" ");
   if (scope?.ownersAreComplete !== true) {
-    const hint =
+    const hint = [
       "Nothing was changed. An earlier release wrote this state, which does not prove the owner. If another stack has " +
-      "taken the name, remove the resource with pulumi state delete. If the resource was moved here from another " +
-      `stack, or the stack id changed, run the command again with ${acceptOwnerVariable}=${owner}.`;
+        "taken the name, remove the resource with pulumi state delete.",
+      repeatWith(
+        acceptOwnerVariable,
+        owner,
+        "If the resource was moved here from another stack, or the stack id changed, run the command again with",
+      ),
+    ];
     return { ...failure, errorCode: "OtherOwner", unprocessed: true, hint };
   }
   // The record shows only the present owner, so a transfer looks like a bucket that was deleted and created again.
@@ -104,7 +121,12 @@ export function readRejection(
     return { ...failure, reading: { code, done: withCode("OtherOwner", `${reason}. ${gone}`) } };
   }
   const orAdopt = kind === "account" ? "" : ", or adopt it if it has your data";
-  const hint = `${gone} Remove it from the program and run pulumi up. You can then add it with another name${orAdopt}.`;
+  const hint = [
+    gone,
+    step(`Remove it from the program and run pulumi up. You can then add it with another name${orAdopt}.`, {
+      do: "removeResource",
+    }),
+  ];
   // Callers already handle a bucket that is gone. They would mistake that code for a finished revoke.
   const effective = verb === "revoke" || verb === "delete" ? code : status.NOT_FOUND;
   return { ...failure, code: effective, errorCode: "OtherOwner", reading: { code: effective }, hint };

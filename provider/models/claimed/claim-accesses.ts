@@ -6,6 +6,7 @@ import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation, type StackOwner } from "../../kubernetes/ownership";
 import { untrackedCauses } from "../../lifecycle/untracked";
 import type { RunContext } from "../../run/context";
+import { step } from "../../util/errors";
 import type { ClaimedApi } from "./claimed-api";
 import { accessStatus } from "./status";
 
@@ -75,11 +76,11 @@ export async function requireAccessesRevoked(
   if (granted.length === 0) return;
   const names = granted.map(({ metadata }) => describe(kinds.access, metadata));
   const own = [api.finalizers.access];
-  const commands = granted.map((access) => forceDeleteCommand(kinds.access, access, own));
-  throw new RejectedError(
-    "UntrackedResource",
+  const command = granted.map((access) => forceDeleteCommand(kinds.access, access, own)).join(" && ");
+  throw new RejectedError("UntrackedResource", [
     `The ${terms.bucket} was not deleted: ${describe(kinds.claim, claim)} is used by ${names.join(", ")}, ` +
       `whose account was not revoked (${untrackedCauses}). Run \`pulumi up\` with the access declared, then remove ` +
-      `it from the program. To leave the account in the backend instead, run: ${commands.join(" && ")}`,
-  );
+      "it from the program.",
+    step(`To leave the account in the backend instead, run: ${command}`, { do: "kubectl", command }),
+  ]);
 }

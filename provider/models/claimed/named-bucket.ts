@@ -2,6 +2,7 @@ import type { KubernetesClient } from "../../kubernetes/client";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
+import { step } from "../../util/errors";
 import { readStringMap } from "../../util/values";
 import type { BindingInputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
@@ -34,11 +35,11 @@ export async function requireUnusedName(
             metadata.name !== name && stringAt(spec, "driverName") === bucketClass?.driverName,
         );
   if (user === undefined) return;
-  throw new RejectedError(
-    "BucketInUse",
+  throw new RejectedError("BucketInUse", [
     `${describe(kinds.claim, claim)} cannot create the bucket ${name}, because it belongs to ` +
-      `${describe(kinds.bucket, user.metadata)}. Choose another bucketName.`,
-  );
+      `${describe(kinds.bucket, user.metadata)}.`,
+    step("Choose another bucketName.", { do: "chooseName", of: "bucket" }),
+  ]);
 }
 
 /** True if no Bucket object stands for the bucket, other than one that an interrupted run created for this claim. */

@@ -43,11 +43,10 @@ export async function awaitSecretName(
     const elapsed = Date.now() - startedAt;
     const subject = `${describe(secretKind, secret)} exists and is not owned by Bucket ${bucket.namespace}/${bucket.name}`;
     if (elapsed >= seconds * 1000) {
-      throw new RejectedError(
-        "ForeignObject",
-        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout). ` +
-          (await takenNameAdvice(client, secretKind, found, bucket, "Change secretName")),
-      );
+      throw new RejectedError("ForeignObject", [
+        `${subject}. Waited ${wholeSeconds(elapsed)} (secretTimeout).`,
+        await takenNameAdvice(client, secretKind, found, bucket, "Change secretName"),
+      ]);
     }
     progress.report(elapsed, `${subject}; waiting for the name to become free (${wholeSeconds(elapsed)})`);
     await pause(Math.min(pauseMs, Math.max(seconds * 1000 - elapsed, 10)));

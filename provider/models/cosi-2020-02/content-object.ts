@@ -12,6 +12,7 @@ import {
 import { usageOfBound } from "../../kubernetes/object-users";
 import { componentAnnotations } from "../../kubernetes/ownership";
 import { deleteSentAnnotation } from "../../lifecycle/pending-operation";
+import type { Message } from "../../util/errors";
 import { provisionerLabels, finalizer } from "../cosi-proposals/objects";
 import type { ChosenClass } from "./class-choice";
 import { contentOf, type ContentInputs } from "./content-state";
@@ -83,15 +84,15 @@ export function requireOwn(
   kinds: Kinds,
   bucket: ObjectIdentity,
   found: KubernetesObject,
-  advice = "If no Bucket uses it, remove its finalizer and delete it.",
+  advice: Message = "If no Bucket uses it, remove its finalizer and delete it.",
 ): ContentRecord {
   const content = readContent(found);
   if (isOwn(bucket, content)) return content;
-  throw new RejectedError(
-    "ForeignObject",
+  throw new RejectedError("ForeignObject", [
     `${describe(kinds.bucketContent, content)} exists and does not belong to ${describe(kinds.bucket, bucket)} ` +
-      `(UID ${bucket.uid}). ${advice}`,
-  );
+      `(UID ${bucket.uid}).`,
+    advice,
+  ]);
 }
 
 /** Like {@link requireOwn}, but also fails if an earlier run may have revoked the account. */

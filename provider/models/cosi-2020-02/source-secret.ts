@@ -180,11 +180,10 @@ async function prepareSecretName(
   if (found === undefined) return;
   if (!belongsToContent(kinds, inputs, found)) {
     const content = { ...kinds.bucketContent, name: inputs.content };
-    throw new RejectedError(
-      "ForeignObject",
-      `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}. ` +
-        (await takenNameAdvice(client, secretKind, found, content, "Set another sourceSecretNamespace")),
-    );
+    throw new RejectedError("ForeignObject", [
+      `${describe(secretKind, reference)} exists and does not belong to BucketContent ${inputs.content}.`,
+      await takenNameAdvice(client, secretKind, found, content, "Set another sourceSecretNamespace"),
+    ]);
   }
   const content = await client.get(kinds.bucketContent, { name: inputs.content });
   const { uid } = content?.metadata ?? {};

@@ -3,7 +3,7 @@ import { componentAnnotations } from "../../kubernetes/ownership";
 import { type ArgsOf, objectProvider } from "../../lifecycle/object-provider";
 import { BoundObject } from "../../lifecycle/bound-object";
 import { DynamicResource } from "../../pulumi/resource";
-import { CosiError } from "../../util/errors";
+import { CosiError, revert } from "../../util/errors";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import type { KubernetesClient } from "../../kubernetes/client";
 import { isMoved } from "../../kubernetes/cluster-move";
@@ -170,11 +170,10 @@ function rejectUnsafeReplacement(
   const stored = { deletionPolicy: olds.releasePolicy ?? olds.bucketClass?.releasePolicy };
   const decision = decideDeletion(gatherFacts(ctx, { stored, claim: { ...olds, namespace, name } }));
   if (mayLoseData(decision) || !keepsName(ctx, olds, news)) return;
-  throw new CosiError(
-    "RequestNotReplaceable",
-    `${subject} cannot be replaced: Bucket ${bucketOf(olds)} has releasePolicy Retain and would keep the name that the new one needs. ` +
-      "Revert protocol, bucketPrefix and the class, and add a request with a new name.",
-  );
+  throw new CosiError("RequestNotReplaceable", [
+    `${subject} cannot be replaced: Bucket ${bucketOf(olds)} has releasePolicy Retain and would keep the name that the new one needs.`,
+    revert("Revert protocol, bucketPrefix and the class, and add a request with a new name."),
+  ]);
 }
 
 /**

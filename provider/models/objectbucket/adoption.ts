@@ -1,7 +1,7 @@
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, type KubernetesObject, type ObjectReference } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
+import { CosiError, revert } from "../../util/errors";
 import type { ClaimInputs } from "./claim-state";
 import { objectBucketClaimKind } from "./kinds";
 
@@ -24,12 +24,12 @@ export function rejectAdoptChange(olds: Adoption, news: Pick<ClaimInputs, "adopt
 /** @param causes The inputs that require a replacement. */
 export function rejectAdoptedReplacement(claim: ObjectReference, causes: readonly string[]): void {
   if (causes.length === 0) return;
-  throw new RejectedError(
-    "ClaimImmutable",
+  throw new RejectedError("ClaimImmutable", [
     `Adopted ${describe(objectBucketClaimKind, claim)} cannot be replaced (${causes.join(", ")}): that would ` +
-      "delete its objects and leave nothing to adopt. Revert the change or omit --replace. To stop managing " +
-      `it, run ${stateDelete} and remove it from the program.`,
-  );
+      "delete its objects and leave nothing to adopt.",
+    revert("Revert the change or omit --replace."),
+    `To stop managing it, run ${stateDelete} and remove it from the program.`,
+  ]);
 }
 
 export function rejectLostAdoption(claim: ObjectReference): void {

@@ -16,6 +16,7 @@ import { usageOfBound } from "../../kubernetes/object-users";
 import { isOwnedByUid, isWrittenBy } from "../../kubernetes/ownership";
 import { createSentAnnotation } from "../../lifecycle/pending-operation";
 import type { RunContext } from "../../run/context";
+import type { Message } from "../../util/errors";
 import type { ClaimInputs, ClaimOutputs, ClaimId } from "./claim-state";
 import { operatorOf } from "./class-parameters";
 import { claimBucketFields, objectBucketFields } from "./crds";
@@ -46,11 +47,10 @@ export async function requireNamesAvailable(
     const found = await client.get(kind, { namespace: inputs.namespace, name });
     if (found === undefined || (uid !== "" && isOwnedByUid(found, uid))) continue;
     const claimant = { ...objectBucketClaimKind, name: inputs.name };
-    throw new RejectedError(
-      "ForeignObject",
-      `${describe(kind, found.metadata)} exists and does not belong to ${claim}. ` +
-        (await takenNameAdvice(client, kind, found, claimant, `Choose another ${argument}`)),
-    );
+    throw new RejectedError("ForeignObject", [
+      `${describe(kind, found.metadata)} exists and does not belong to ${claim}.`,
+      await takenNameAdvice(client, kind, found, claimant, `Choose another ${argument}`),
+    ]);
   }
   if (bucket !== undefined) await requireFreeBucket(client, inputs, uid, bucket);
 }
@@ -71,11 +71,10 @@ async function requireObjectBucket(
     claimRef === undefined
       ? "has no claimRef"
       : `belongs to ${describe(objectBucketClaimKind, claimRef)} (UID ${claimRef.uid})`;
-  throw new RejectedError(
-    "ForeignObject",
-    `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it. ` +
-      (await objectBucketAdvice(client, found, inputs)),
-  );
+  throw new RejectedError("ForeignObject", [
+    `${describe(objectBucketKind, { name })} exists and ${ownership}, so ${claim} cannot use it.`,
+    await objectBucketAdvice(client, found, inputs),
+  ]);
 }
 
 /** What to do about an ObjectBucket whose name a claim needs. */
@@ -83,7 +82,7 @@ export async function objectBucketAdvice(
   client: KubernetesClient,
   objectBucket: KubernetesObject,
   claimant: ObjectReference,
-): Promise<string> {
+): Promise<Message> {
   const { claimRef } = readObjectBucket(objectBucket);
   const isBound = (claim: KubernetesObject) => {
     const path = pathOf(claim.metadata);

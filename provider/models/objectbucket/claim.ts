@@ -25,7 +25,7 @@ import { DynamicResource } from "../../pulumi/resource";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { errorText } from "../../util/error-text";
-import { CosiError } from "../../util/errors";
+import { CosiError, revert, step, type Message } from "../../util/errors";
 import { select } from "../../util/select";
 import { containsUnknown, isRecord, isUnknown, sameValue } from "../../util/values";
 import { createParameters, sameConfig } from "./additional-config";
@@ -486,10 +486,10 @@ function predictParameters(ctx: RunContext, bucket: string, olds: ClaimOutputs, 
 }
 
 /** OBC-076: COSI cannot update a bucket, so a changed `additionalConfig` needs the user's decision. */
-function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
+function configChangeMessage(claim: ClaimInputs, isExisting: boolean): Message {
   const what = `${describe(objectBucketClaimKind, claim)}: additionalConfig was changed`;
   if (isExisting) {
-    return `${what}, but existing and adopted buckets are never modified. Revert the change.`;
+    return [`${what}, but existing and adopted buckets are never modified.`, revert()];
   }
   return (
     `${what}, but COSI cannot update a bucket. Set configChange to "resend" to repeat the create, if the ` +
@@ -501,13 +501,16 @@ function configChangeMessage(claim: ClaimInputs, isExisting: boolean): string {
 function rejectTerminating(inputs: ClaimInputs, { metadata }: KubernetesObject): void {
   if (metadata.deletionTimestamp === undefined) return;
   const what = describe(objectBucketClaimKind, inputs);
-  throw new RejectedError(
-    "ObjectTerminating",
-    `${what} has been terminating since ${metadata.deletionTimestamp}. Its bucket and keys are unchanged. ` +
-      `${recoveryAdvice} ` +
+  throw new RejectedError("ObjectTerminating", [
+    `${what} has been terminating since ${metadata.deletionTimestamp}. Its bucket and keys are unchanged.`,
+    recoveryAdvice,
+    step(
       "Remove it from the program to finish the deletion, or run `pulumi up --replace <URN of its Claim>` to " +
-      "replace it. Removing and replacing both apply its reclaimPolicy.",
-  );
+        "replace it. Removing and replacing both apply its reclaimPolicy.",
+      { do: "removeResource" },
+      { do: "replace" },
+    ),
+  ]);
 }
 
 /** Creates the claim, or resumes with the one that an interrupted run created. */

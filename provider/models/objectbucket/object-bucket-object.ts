@@ -14,6 +14,7 @@ import { isWrittenBy } from "../../kubernetes/ownership";
 import type { KubernetesTarget } from "../../kubernetes/target";
 import { LivePolicy } from "../../lifecycle/live-policy";
 import type { RunContext } from "../../run/context";
+import type { Message } from "../../util/errors";
 import { isRecord, mapValues, readRecord, sameValue } from "../../util/values";
 import { annotationsOf, labelsOf } from "./claim-object";
 import { apiVersion, claimRefAnnotation, finalizer, objectBucketClaimKind, objectBucketKind } from "./kinds";
@@ -236,12 +237,12 @@ function isOwn(content: ObjectBucketContent, found: KubernetesObject): boolean {
   );
 }
 
-function foreignError({ claim, name }: ObjectBucketContent, advice: string): RejectedError {
-  return new RejectedError(
-    "ForeignObject",
+function foreignError({ claim, name }: ObjectBucketContent, advice: Message): RejectedError {
+  return new RejectedError("ForeignObject", [
     `${describe(objectBucketKind, { name })} exists and does not belong to ` +
-      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}). ${advice}`,
-  );
+      `${describe(objectBucketClaimKind, claim)} (UID ${claim.uid}).`,
+    advice,
+  ]);
 }
 
 /** A merge patch that replaces nested maps instead of merging them. */

@@ -5,6 +5,7 @@ import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
 import { DriverCallError } from "../../driver/call/driver-call-error";
+import { toRecreate } from "../../driver/call/hints";
 import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
 import { warnOfLargeCredentials, warnOfLongId } from "../../driver/issued-fields";
 import type { AccessLifecycle } from "../../lifecycle/access-lifecycle";
@@ -16,7 +17,15 @@ import type { RunContext } from "../../run/context";
 import { isUsedByAnotherResource } from "../../deletion/in-use";
 import { requireRevoked } from "../../keys/not-found";
 import { errorText } from "../../util/error-text";
-import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../util/errors";
+import {
+  CosiError,
+  errorDetail,
+  withCode,
+  withDiagnosticsLast,
+  repeat,
+  step,
+  type Message,
+} from "../../util/errors";
 import { identifyAccess } from "../../run/resource-id";
 import { withBucketMirror } from "../bucket-mirror";
 import type { Secrets } from "../bucket/target";
@@ -132,7 +141,7 @@ export async function grantAccess(
 export async function requireExtensionSupport(
   ctx: RunContext,
   inputs: CheckedInputs,
-  advice?: string,
+  advice?: Message,
 ): Promise<void> {
   const needed = [
     ...(inputs.additionalBuckets === undefined ? [] : (["additionalBuckets"] as const)),
@@ -329,9 +338,15 @@ export async function recoverAccount(
       return null;
     throw new CosiError(
       "GrantUnconfirmed",
-      `Access ${outputs.name} may have valid credentials, but the driver did not return its account. ${describeFailedRecovery(outputs, error)} ` +
-        "Alternatively, delete the account in the store and run pulumi state delete. If the store no longer exists, " +
-        "pulumi state delete is enough.",
+      [
+        `Access ${outputs.name} may have valid credentials, but the driver did not return its account.`,
+        describeFailedRecovery(outputs, error),
+        step(
+          "Alternatively, delete the account in the store and run pulumi state delete. If the store no longer exists, " +
+            "pulumi state delete is enough.",
+          { do: "forget", of: "access", name: outputs.name },
+        ),
+      ],
       { cause: error },
     );
   }
@@ -341,17 +356,21 @@ export async function recoverAccount(
  * Says why a repeated grant failed, and what to do. The usual advice of a grant is to correct the program and run
  * `pulumi up`. That does not help here, because the request comes from the state, and the command may be a destroy.
  */
-function describeFailedRecovery({ driver }: CheckedInputs, error: unknown): string {
+function describeFailedRecovery({ driver }: CheckedInputs, error: unknown): Message {
   const failure = error instanceof FailedResourceError ? (error.cause ?? error) : error;
   if (isAlreadyExists(failure))
-    return `${errorDetail(failure)} Once the account is deleted in the store, repeat the command.`;
-  if (!hasCode(failure, status.NOT_FOUND)) return `${errorDetail(failure)} Then repeat the command.`;
+    return [errorDetail(failure), repeat("Once the account is deleted in the store, repeat the command.")];
+  if (!hasCode(failure, status.NOT_FOUND)) return [errorDetail(failure), repeat()];
   const { object } = contractTerms(driver);
-  const hint =
-    `The driver returns the account only while the ${object} exists. If the ${object} was adopted, create an empty one ` +
-    `of that name in the store that the unconfirmed grant was sent to. If this stack created it, ` +
-    `\`pulumi up --replace <URN of the ${object}>\` creates an empty one.`;
-  return `${errorDetail(new DriverCallError({ ...failure.details, hint }))} Then repeat the command.`;
+  const hint = [
+    `The driver returns the account only while the ${object} exists.`,
+    step(
+      `If the ${object} was adopted, create an empty one of that name in the store that the unconfirmed grant was sent to.`,
+      { do: "createBucket" },
+    ),
+    toRecreate(object),
+  ];
+  return [errorDetail(new DriverCallError({ ...failure.details, hint })), repeat()];
 }
 
 export interface RevocableAccount extends IssuedCredentials {

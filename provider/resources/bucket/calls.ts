@@ -23,7 +23,7 @@ import { hasAccount } from "../../lifecycle/bucket-account";
 import { FailedResourceError } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
-import { CosiError, errorDetail, withCode } from "../../util/errors";
+import { CosiError, errorDetail, withCode, repeat, step } from "../../util/errors";
 import { select } from "../../util/select";
 import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
@@ -265,13 +265,18 @@ export async function recoverBucket(
     }
     // The error from `createBucket` advises `pulumi up`, but the user may be running `destroy`. So the message quotes
     // the underlying driver error instead, except for ALREADY_EXISTS, where the advice is still needed.
-    const detail = isAlreadyExists(cause)
-      ? errorDetail(error)
-      : `${errorDetail(cause ?? error)} Then repeat the command.`;
+    const detail = isAlreadyExists(cause) ? errorDetail(error) : [errorDetail(cause ?? error), repeat()];
     throw new CosiError(
       "UnconfirmedCreate",
-      `The ${object} ${outputs.name} may exist, but the driver does not return its id. ${detail} ` +
-        "Alternatively, check the backend and run pulumi state delete.",
+      [
+        `The ${object} ${outputs.name} may exist, but the driver does not return its id.`,
+        detail,
+        step("Alternatively, check the backend and run pulumi state delete.", {
+          do: "forget",
+          of: "bucket",
+          name: outputs.name,
+        }),
+      ],
       { cause: error },
     );
   }

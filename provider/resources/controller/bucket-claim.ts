@@ -9,7 +9,7 @@ import {
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { observedPolicy } from "../../deletion/decision";
-import { CosiError } from "../../util/errors";
+import { CosiError, step } from "../../util/errors";
 import { nonEmpty } from "../../util/values";
 import { storeBucketName } from "../bucket-access/planning/store-bucket-name";
 import { requireAppAccessReplaceable } from "./bucket-access";
@@ -143,10 +143,10 @@ const model: ControlledKind = {
       throw new CosiError("ForeignObject", `${prefix}, which belongs to claim ${bound}. Use another Bucket.`);
     }
     if (stringAt(bucket, "spec", "deletionPolicy") === "Delete") {
-      throw new CosiError(
-        "ObjectConflict",
-        `${prefix}: deleting the claim would delete existing data. Set the Bucket's deletionPolicy to Retain.`,
-      );
+      throw new CosiError("ObjectConflict", [
+        `${prefix}: deleting the claim would delete existing data.`,
+        step("Set the Bucket's deletionPolicy to Retain.", { do: "retain" }),
+      ]);
     }
   },
 

@@ -20,7 +20,7 @@ import type { ControlledInputs } from "./state";
 const garbageCollectionMs = 60_000;
 const pollIntervalMs = 500;
 const twoUpdates =
-  " If this update frees that name, use two updates: free the name in the first, and take it in the second. " +
+  "If this update frees that name, use two updates: free the name in the first, and take it in the second. " +
   "To exchange two names, give both accesses unused names in the first update.";
 
 /** Returns the object of an interrupted run, or the object to adopt. Throws if any other object has the name. */
@@ -81,13 +81,12 @@ export async function requireFreeNames(
     const found = await waitForObject(client, related.kind, related, (live) => !isLeftover(live), deadline);
     if (found === undefined) continue;
     const usage = await usageOfData(client, related.kind, found, claimant);
-    throw new CosiError(
-      "ForeignObject",
+    throw new CosiError("ForeignObject", [
       `${describe(related.kind, related)} already exists, and the controller needs that name for ` +
-        `${describe(model.kind, desired.metadata)}. ` +
-        deleteAdvice(related.kind, found, usage, "Choose another name") +
-        (usage.is === "used" && model.bucket === undefined ? twoUpdates : ""),
-    );
+        `${describe(model.kind, desired.metadata)}.`,
+      deleteAdvice(related.kind, found, usage, "Choose another name"),
+      usage.is === "used" && model.bucket === undefined ? twoUpdates : "",
+    ]);
   }
 }
 

@@ -17,7 +17,7 @@ import {
   type DeletionDecision,
   type ObservedPolicy,
 } from "../../deletion/decision";
-import { CosiError, withCode } from "../../util/errors";
+import { CosiError, withCode, revert, step } from "../../util/errors";
 import { rejectEmptyReplacement } from "../../pulumi/left-data";
 import type { EmptyData } from "../../run/data-moves";
 import { describeUrn, isAppAccessUrn, isAppBucketUrn, splitUrn } from "../../util/type-token";
@@ -200,10 +200,10 @@ export async function diff(
     );
   }
   if (olds.adopted || news.adopt === true) {
-    throw new CosiError(
-      "SpecMismatch",
-      `${describe(model.kind, olds)} is adopted and cannot be replaced. Revert the change to ${changed.join(", ")}.`,
-    );
+    throw new CosiError("SpecMismatch", [
+      `${describe(model.kind, olds)} is adopted and cannot be replaced.`,
+      revert(`Revert the change to ${changed.join(", ")}.`),
+    ]);
   }
   if (rotates) {
     const replaced = { account, name: account.name, accountId: olds.accountId ?? null, adopted: false };
@@ -361,18 +361,17 @@ export function deletionRejected(
     policy === "unknown" ? "Its policy cannot be read, which counts as Delete" : `Its policy is ${policy}`;
   if (reason === "liveDeletes") {
     const objects = `its ${model.bucket?.kind.kind ?? ""}${model.bucket?.followsClass ? " and its class" : ""}`;
-    return new CosiError(
-      "DataProtected",
-      `Deleting ${name} would delete its bucket, although the state says Retain. ${found}. ` +
-        `To keep the data, set Retain on ${objects}. To delete it, first run \`pulumi refresh\`.`,
-    );
+    return new CosiError("DataProtected", [
+      `Deleting ${name} would delete its bucket, although the state says Retain. ${found}.`,
+      step(`To keep the data, set Retain on ${objects}.`, { do: "retain" }),
+      "To delete it, first run `pulumi refresh`.",
+    ]);
   }
-  return new CosiError(
-    "DataProtected",
-    `Replacing ${name} would delete its bucket. ${found}. ` +
-      `Revert ${change}, or first apply protectData: false in a separate update.` +
-      (move === undefined ? "" : ` ${adviceToTakeData(move, policy)}`),
-  );
+  return new CosiError("DataProtected", [
+    `Replacing ${name} would delete its bucket. ${found}.`,
+    revert(`Revert ${change}, or first apply protectData: false in a separate update.`),
+    move === undefined ? "" : adviceToTakeData(move, policy),
+  ]);
 }
 
 function adviceToTakeData({ retain, reuse }: MoveAdvice, policy: ObservedPolicy): string {

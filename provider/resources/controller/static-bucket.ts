@@ -4,7 +4,7 @@ import { stringAt } from "../../kubernetes/fields";
 import { describe } from "../../kubernetes/object";
 import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
+import { CosiError, revert } from "../../util/errors";
 import { containsUnknown } from "../../util/values";
 import { hasControllerFinalizer } from "./claim-repair";
 import type { Operation, Replacement } from "./kind";
@@ -60,12 +60,12 @@ function keptBucketError(olds: ControlledOutputs, change: string): CosiError {
     olds.deletionPolicy === "Retain"
       ? ""
       : `First have your platform team run \`${retainCommand(bucket)}\`, and run \`pulumi refresh\`. `;
-  return new CosiError(
-    "ObjectConflict",
+  return new CosiError("ObjectConflict", [
     `Replacing ${describe(bucketClaimKind, olds)} would delete the Bucket object ${bucket}, which the new claim needs as ` +
-      `its existingBucketName. Revert ${change}, or take these steps to apply it and keep the data. ${retain}` +
-      `Have a second Bucket object created, with another name, the policy Retain, and the status.bucketID of ${bucket} ` +
+      "its existingBucketName.",
+    revert(`Revert ${change}, or take these steps to apply it and keep the data.`),
+    `${retain}Have a second Bucket object created, with another name, the policy Retain, and the status.bucketID of ${bucket} ` +
       "as its existingBucketID. Then set existingBucketName to that name, and repeat the update " +
       "(docs/claims-reference.md#move-a-claim). If the claim no longer exists, run `pulumi up --refresh` instead.",
-  );
+  ]);
 }

@@ -17,7 +17,7 @@ import type { CheckFailures } from "../../pulumi/check-failures";
 import { FailedResourceError, withProperties } from "../../pulumi/failed";
 import type { RunContext } from "../../run/context";
 import { errorText } from "../../util/error-text";
-import { CosiError } from "../../util/errors";
+import { CosiError, revert, stepsOf } from "../../util/errors";
 import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
 import { missingBucket } from "../bucket/checking/missing-bucket";
@@ -120,7 +120,7 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
       errorText(explained),
       name,
       { ...withPending(outs, keys) },
-      { cause: error },
+      { cause: error, steps: stepsOf(explained) },
     );
   }
   if (listed(before).some((extension) => !listed(wanted).includes(extension))) {
@@ -223,11 +223,10 @@ function withPending<Outputs extends object>(outputs: Outputs, keys: string[]): 
 /** @param remedy - for a setting that belongs to another stack. */
 function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown, remedy = ""): unknown {
   if (hasCode(error, status.UNIMPLEMENTED)) {
-    return new CosiError(
-      "UnsupportedFeature",
-      `Driver ${driverName} cannot set ${databaseSettingNames.join(", ")} of database ${name}. Revert the change, ` +
-        "or use the deployment-driver-postgres of this release.",
-    );
+    return new CosiError("UnsupportedFeature", [
+      `Driver ${driverName} cannot set ${databaseSettingNames.join(", ")} of database ${name}.`,
+      revert("Revert the change, or use the deployment-driver-postgres of this release."),
+    ]);
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError("DataProtected", `${causeIn(error.details)}. No setting was applied. ${remedy}`, {
@@ -235,8 +234,8 @@ function explain({ name, driver: { driverName } }: CheckedInputs, error: unknown
     });
   }
   if (!hasCode(error, status.INVALID_ARGUMENT, status.OUT_OF_RANGE)) return error;
-  const advice = "Correct that or revert the change, then run pulumi up.";
-  return new CosiError("SettingRejected", `${causeIn(error.details)}. ${advice}`, {
+  const advice = revert("Correct that or revert the change, then run pulumi up.");
+  return new CosiError("SettingRejected", [`${causeIn(error.details)}.`, advice], {
     diagnostics: error.call,
   });
 }

@@ -8,7 +8,7 @@ import type { DriverReference } from "../../driver/reference";
 import { connectionSettingsOf } from "../../driver/settings";
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
-import { CosiError } from "../../util/errors";
+import { CosiError, step, type Message } from "../../util/errors";
 import { isRecord } from "../../util/values";
 import { connect } from "./driver-reference";
 import type { DriverInputs, DriverOutputs } from "./state";
@@ -93,12 +93,14 @@ export function recordedUnsupported(
   driver: DriverReference,
   needed: readonly Feature[],
   address?: string,
-): string | undefined {
+): Message | undefined {
   const { capabilities: recorded, product } = ctx.drivers.of(driver.seed);
   const problem = recorded && describeUnsupported(driver, recorded, needed, product ?? address);
   return (
-    problem &&
-    `${problem} If the driver was upgraded or reconfigured, run pulumi up once with ${recheckVariable}=1.`
+    problem && [
+      problem,
+      `If the driver was upgraded or reconfigured, run pulumi up once with ${recheckVariable}=1.`,
+    ]
   );
 }
 
@@ -112,14 +114,14 @@ export async function requireCapabilities(
   target: CallTarget,
   needed: readonly Feature[],
   address?: string,
-  advice?: string,
+  advice?: Message,
 ): Promise<void> {
   if (needed.length === 0) return;
   const reported = await reportedCapabilities(ctx, driver, target);
   if (describeUnsupported(driver, reported, needed) === undefined) return;
   const identity = await connect(ctx, driver).identity();
   const problem = describeUnsupported(driver, reported, needed, identity?.product ?? address, advice) ?? "";
-  throw new CosiError("UnsupportedFeature", `Cannot configure ${target.subject}. ${problem}`);
+  throw new CosiError("UnsupportedFeature", [`Cannot configure ${target.subject}.`, problem]);
 }
 
 /** Asks the driver for its capabilities, once per run. */
@@ -150,8 +152,8 @@ function describeUnsupported(
   supported: readonly string[],
   needed: readonly Feature[],
   store = "this store",
-  advice = "Remove the input that needs it.",
-): string | undefined {
+  advice?: Message,
+): Message | undefined {
   const missing = needed.filter(
     (name) => !supported.includes(name === "accessMode" ? "additionalBuckets" : name),
   );
@@ -160,18 +162,26 @@ function describeUnsupported(
     supported.length === 0 ? ", because it does not serve the pulumi-cosi extension" : ` on ${store}`;
   const alternative =
     missing.includes("policy") && supported.includes("website")
-      ? " To publish the bucket, use website instead of publicRead."
+      ? "To publish the bucket, use website instead of publicRead."
       : "";
   const cors =
     missing.includes("corsRules") && store === "MinIO"
-      ? " MinIO allows every origin, unless the server has MINIO_API_CORS_ALLOW_ORIGIN."
+      ? "MinIO allows every origin, unless the server has MINIO_API_CORS_ALLOW_ORIGIN."
       : "";
   const kms =
     missing.includes("encryption") && ["MinIO", "Silo", "RustFS"].includes(store)
-      ? " Encryption needs a KMS, and the server has none configured."
+      ? "Encryption needs a KMS, and the server has none configured."
       : "";
   const roles = missing.includes("roles")
-    ? " Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
+    ? "Access for a ServiceAccount requires cosi-driver-s3 with s3.oidc or S3_DRIVER_OIDC_*, and SeaweedFS 4.53, MinIO, Ceph 20 or Amazon S3."
     : "";
-  return `Driver ${driverName} does not support ${missing.join(", ")}${reason}. ${advice}${alternative}${cors}${kms}${roles}`;
+  const remove = step("Remove the input that needs it.", { do: "removeUnsupported", features: missing });
+  return [
+    `Driver ${driverName} does not support ${missing.join(", ")}${reason}.`,
+    advice ?? remove,
+    alternative,
+    cors,
+    kms,
+    roles,
+  ];
 }

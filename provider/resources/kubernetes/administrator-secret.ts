@@ -7,7 +7,9 @@ import { describe, pathOf, secretKind, type KubernetesObject } from "../../kuber
 import { stackIdAnnotation, stackIdOfSeed } from "../../kubernetes/ownership";
 import type { RunContext } from "../../run/context";
 import type { ResolvedDriver } from "../../run/drivers";
+import { step } from "../../util/errors";
 import { withoutNulls } from "../../util/values";
+import { otherSecretName } from "./foreign-secret";
 
 /**
  * Call before the component writes to a Secret that it did not create. That Secret may be where a Driver reads the
@@ -39,12 +41,14 @@ export async function requireNoAdministratorEntry(
     const { kubeconfig, context } = store.service ?? secret;
     const driverCluster = await ctx.clusters.connect({ kubeconfig, context });
     if ((await driverCluster.get(secretKind, secret))?.metadata.uid !== found.metadata.uid) continue;
-    throw new RejectedError(
-      "ForeignObject",
+    throw new RejectedError("ForeignObject", [
       `${describe(secretKind, content)} was not changed, because a Driver reads the administrator's credentials from ` +
-        `its ${collisions.join(" and ")}. Copy them to another Secret and name that in ` +
-        `${driver.s3 ? "s3" : "postgres"}.credentialsFromSecret, or set another secretName.`,
-    );
+        `its ${collisions.join(" and ")}.`,
+      step(
+        `Copy them to another Secret and name that in ${driver.s3 ? "s3" : "postgres"}.credentialsFromSecret, or set another secretName.`,
+        otherSecretName(content),
+      ),
+    ]);
   }
 }
 

@@ -34,10 +34,12 @@ import { describe, pathOf, secretKind, type KubernetesObject } from "../../kuber
 import { isOwnedByUid } from "../../kubernetes/ownership";
 import type { DataObjectRecord, WrittenMetadata } from "../../lifecycle/data-object";
 import type { AdoptedKey } from "../../run/access-records";
+import { step } from "../../util/errors";
 import type { Logger } from "../../util/logger";
 import { select } from "../../util/select";
 import { canonical, isRecord, mapValues, sha256 } from "../../util/values";
 import { hasValue } from "../bucket-access/credentials/login";
+import { otherSecretName } from "./foreign-secret";
 
 const backupAnnotation = "pulumi-cosi/backup-of";
 /**
@@ -401,11 +403,11 @@ async function addToBackup(
   const backup = backupOf(secret);
   const found = await client.get(secretKind, backup);
   if (found !== undefined && !isBackupOf(secret, found)) {
-    throw new RejectedError(
-      "ForeignObject",
+    throw new RejectedError("ForeignObject", [
       `${describe(secretKind, secret.metadata)} was not changed, because another Secret has the name of its backup, ` +
-        `${backup.name}. Rename that Secret, or set another secretName.`,
-    );
+        `${backup.name}.`,
+      step("Rename that Secret, or set another secretName.", otherSecretName(secret.metadata)),
+    ]);
   }
   if (found !== undefined && !belongsToDeletedSecret(secret, found)) {
     return writeBackup(declared, (metadata) => client.patch(secretKind, backup, { metadata, data }));

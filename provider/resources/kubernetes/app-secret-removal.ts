@@ -14,7 +14,7 @@ import { resourceAnnotation } from "../../kubernetes/ownership";
 import { removeDataObject, writeDataObject } from "../../lifecycle/data-object";
 import type { RunContext } from "../../run/context";
 import { isDeclared, type DeleteStep } from "../../run/steps";
-import { errorDetail } from "../../util/errors";
+import { errorDetail, step, type Step } from "../../util/errors";
 import { sameValue } from "../../util/values";
 import {
   currentRecord,
@@ -163,9 +163,12 @@ async function revertAdoption(
 ): Promise<void> {
   const mark = { [overwrittenAnnotation]: since };
   const restored = { ...withoutValues, restartWorkloads: removed.restartWorkloads };
-  const advice =
-    `To return them to the earlier values, copy the data of ${describe(secretKind, backupOf(found))} into it, restart ` +
-    "them and repeat the command.";
+  const backup = backupOf(found);
+  const advice = step(
+    `To return them to the earlier values, copy the data of ${describe(secretKind, backup)} into it, restart ` +
+      "them and repeat the command.",
+    { do: "restoreSecret", namespace: removed.namespace, name: removed.name, backup: backup.name },
+  );
   try {
     await rewrite(
       ctx,
@@ -222,7 +225,7 @@ async function waitForReaders(
   ctx: RunContext,
   removed: AppSecretOutputs,
   since: string,
-  advice?: string,
+  advice?: Step,
 ): Promise<void> {
   ctx.accesses.recordSecret(removed.resource, { deleted: undefined, restored: removed });
   await requireNoReadersSince(ctx, removed, Date.parse(since), advice);

@@ -4,7 +4,7 @@ import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import type { StackState } from "../../run/stack-state";
-import { withCode } from "../../util/errors";
+import { withCode, revert, step, type Action, type Message } from "../../util/errors";
 import type { Logger } from "../../util/logger";
 
 /** The labels and annotations of controllers that rewrite or prune a Secret without an ownerReference. */
@@ -29,6 +29,10 @@ const possibleControllerMarks = {
   // Argo CD's default before version 3.
   "app.kubernetes.io/instance": "Argo CD",
 };
+
+export function otherSecretName({ name }: { readonly name: string }): Action {
+  return { do: "chooseName", of: secretKind.kind, name };
+}
 
 const retainFirst = "revert this change, set retainOnDelete: true on that resource and run `pulumi up`";
 
@@ -67,21 +71,27 @@ export function warnOfPossibleController(log: Logger, { metadata }: KubernetesOb
 }
 
 export function foreignSecretError(found: KubernetesObject): RejectedError {
-  const advice =
-    obstacleOf(found) ??
-    "To use it, set adoptSecret: true on the component. To leave it as it is, set another secretName. Do not delete " +
-      `it. If a Pulumi resource declared it, first ${retainFirst}. Then remove that resource and adopt the Secret.`;
-  return new RejectedError(
-    "ForeignObject",
-    `${describe(secretKind, found.metadata)} exists and does not belong to this stack. ${advice}`,
-  );
+  const advice = obstacleOf(found) ?? [
+    "To use it, set adoptSecret: true on the component.",
+    step("To leave it as it is, set another secretName.", otherSecretName(found.metadata)),
+    "Do not delete it.",
+    revert(
+      `If a Pulumi resource declared it, first ${retainFirst}. Then remove that resource and adopt the Secret.`,
+    ),
+  ];
+  return new RejectedError("ForeignObject", [
+    `${describe(secretKind, found.metadata)} exists and does not belong to this stack.`,
+    advice,
+  ]);
 }
 
 /** Why the Secret cannot be adopted, and what to do. */
-function obstacleOf(found: KubernetesObject): string | undefined {
+function obstacleOf(found: KubernetesObject): Message | undefined {
   const { labels, annotations = {}, ownerReferences: [owner] = [], deletionTimestamp } = found.metadata;
-  const cannot = (reason: string, alternative = "") =>
-    `It cannot be adopted, because ${reason}. Set another secretName${alternative && `, or ${alternative}`}.`;
+  const cannot = (reason: string, alternative = "") => [
+    `It cannot be adopted, because ${reason}.`,
+    step(`Set another secretName${alternative && `, or ${alternative}`}.`, otherSecretName(found.metadata)),
+  ];
   if (owner !== undefined) return cannot(`${owner.kind} ${owner.name} owns it`);
   const stack = annotations[ownerAnnotation] ?? stackIdOf(found);
   if (stack !== undefined) {

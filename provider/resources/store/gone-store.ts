@@ -3,6 +3,7 @@ import { DriverCallError } from "../../driver/call/driver-call-error";
 import { defaultHint } from "../../driver/call/hints";
 import type { StoreScope } from "../../driver/call/store-scope";
 import type { RunContext } from "../../run/context";
+import { repeatWith } from "../../util/errors";
 import { sha256 } from "../../util/values";
 import { isUnreachable, tryStore, type Subject } from "./store-presence";
 
@@ -25,7 +26,11 @@ export async function withGoneStore(
   } catch (error) {
     if (confirmed.includes(store) || !isUnreachable(ctx, resource, error)) throw error;
     const { code, terms, verb, hint = defaultHint(code, terms, verb) } = error.details;
-    const advice = `If this store no longer exists, run the command again with ${variable}=${[...confirmed, store].join()}.`;
+    const advice = repeatWith(
+      variable,
+      [...confirmed, store].join(),
+      "If this store no longer exists, run the command again with",
+    );
     throw new DriverCallError({ ...error.details, hint: [hint, advice] });
   }
 }

@@ -1,3 +1,4 @@
+import { render, stepsIn, type Message, type Step } from "./advice";
 import type { ErrorCode } from "./codes";
 import { errorText } from "../error-text";
 
@@ -10,16 +11,34 @@ export class CosiError extends Error {
   /** The lines after the first, such as the failed RPC. Pulumi's progress display omits them. */
   readonly diagnostics: string | undefined;
 
-  /** @param detail What failed, for which resource, and what to do. */
+  /** The message without its code and diagnostics. */
+  readonly detail: string;
+
+  /** Its own steps. {@link stepsOf} also has those of the errors that it quotes. */
+  readonly steps: readonly Step[];
+
+  /** @param message What failed, for which resource, and what to do. */
   constructor(
     readonly errorCode: ErrorCode,
-    readonly detail: string,
+    message: Message,
     { diagnostics, ...options }: { cause?: unknown; diagnostics?: string } = {},
   ) {
+    const detail = render(message);
     const text = diagnostics === undefined ? detail : `${detail}\n${diagnostics}`;
     super(withCode(errorCode, withDiagnosticsLast(text, options.cause)), options);
+    this.detail = detail;
+    this.steps = stepsIn(message);
     this.diagnostics = diagnostics;
   }
+}
+
+/** The steps that an error shows, in their order. An error that quotes its cause also has the steps in that quote. */
+export function stepsOf(error: unknown): Step[] {
+  const steps: Step[] = [];
+  for (let each = error; each instanceof Error; each = each.cause)
+    if ("steps" in each) steps.push(...(each.steps as Step[]));
+  const position = ({ text }: Step) => errorText(error).indexOf(text);
+  return steps.filter((each) => position(each) >= 0).sort((one, other) => position(one) - position(other));
 }
 
 /** Moves the diagnostics of a quoted cause to the end of a message, so that advice after the quote is in the first line. */
@@ -32,8 +51,8 @@ export function withDiagnosticsLast(message: string, cause: unknown): string {
 }
 
 /** Prefixes a message with its code, for failures that Pulumi takes as strings or as its own error classes. */
-export function withCode(code: ErrorCode, message: string): string {
-  return `[${code}] ${message}`;
+export function withCode(code: ErrorCode, message: Message): string {
+  return `[${code}] ${render(message)}`;
 }
 
 /** The message of any thrown value without its code, for quoting in another coded message. */

@@ -1,4 +1,15 @@
 export type { Action } from "./actions";
-export { asksFor, partsOf, render, repeat, revert, step, stepsIn, type Message, type Step } from "./advice";
+export {
+  asksFor,
+  partsOf,
+  render,
+  repeat,
+  repeatWith,
+  revert,
+  step,
+  withSentence,
+  type Message,
+  type Step,
+} from "./advice";
 export type { ErrorCode } from "./codes";
-export { CosiError, errorDetail, isExpected, withCode, withDiagnosticsLast } from "./cosi-error";
+export { CosiError, errorDetail, isExpected, stepsOf, withCode, withDiagnosticsLast } from "./cosi-error";

@@ -11,14 +11,17 @@ import {
   bucketAccessKind,
   finalizers as ofCosi,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
+import { render } from "../../../provider/util/errors";
 
 describe("deleteAdvice", () => {
   const advice = (finalizers: string[], usage: Usage) =>
-    deleteAdvice(
-      secretKind,
-      { metadata: { namespace: "shop", name: "key", finalizers } },
-      usage,
-      "Rename it",
+    render(
+      deleteAdvice(
+        secretKind,
+        { metadata: { namespace: "shop", name: "key", finalizers } },
+        usage,
+        "Rename it",
+      ),
     );
 
   it("removes the finalizer of every model, and keeps those of others", () => {

@@ -11,6 +11,7 @@ import { pathOf } from "../../../kubernetes/object";
 import { resourceAnnotation } from "../../../kubernetes/ownership";
 import type { AdoptedKey } from "../../../run/access-records";
 import type { RunContext } from "../../../run/context";
+import { step } from "../../../util/errors";
 import { containsUnknown, sameValue, tryParseRecord } from "../../../util/values";
 import { isOtherDriver } from "../../driver/driver-reference";
 import { withStoreAddress } from "./adopted-address";
@@ -120,12 +121,11 @@ async function requireAccepted(
   const verifier = await verifierOf(ctx, inputs, adoptedAccount(inputs)?.granted);
   const rejection = await verifier?.lastingRejection(async () => verifierOf(ctx, inputs, await oldKey()));
   if (rejection === undefined) return;
-  throw new RejectedError(
-    "KeyRejected",
-    `The store rejects the key in existingAccount of access ${inputs.logicalName} (${rejection}). ${consequence} ` +
-      "Correct existingAccount and run pulumi up. To use this key anyway, for example because the old one has leaked, " +
-      `set ${overrideVariable}=false for that update.`,
-  );
+  throw new RejectedError("KeyRejected", [
+    `The store rejects the key in existingAccount of access ${inputs.logicalName} (${rejection}). ${consequence}`,
+    step("Correct existingAccount and run pulumi up.", { do: "correct", input: "existingAccount" }),
+    `To use this key anyway, for example because the old one has leaked, set ${overrideVariable}=false for that update.`,
+  ]);
 }
 
 async function verifierOf(ctx: RunContext, access: CheckedInputs, granted: MaybeKey) {

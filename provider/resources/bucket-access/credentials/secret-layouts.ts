@@ -1,4 +1,4 @@
-import { CosiError } from "../../../util/errors";
+import { CosiError, type Message } from "../../../util/errors";
 
 /**
  * A ready-made configuration for an S3 client:
@@ -15,7 +15,7 @@ export type SecretLayout = "aws-credentials" | "velero" | "thanos" | "rclone" | 
 
 /** The content of a Secret cannot be generated. The message never contains credentials. */
 export class LayoutError extends CosiError {
-  constructor(detail: string) {
+  constructor(detail: Message) {
     super("InvalidSecretContent", detail);
   }
 }

@@ -1,4 +1,5 @@
 // What the replacement of an access needs to know about its old and its new account.
+import { step } from "../../../util/errors";
 import { credentialDetector, keyIn, loginOf, isSameLogin } from "../credentials/login";
 import { adopted } from "../adopting/existing-account";
 import type { KnownAccount } from "../account";
@@ -283,9 +284,12 @@ function replacementLogin(ctx: RunContext, outputs: AccessOutputs): readonly str
   return current?.name === outputs.name ? [] : (current?.credentials?.login ?? []);
 }
 
-const adviceForStoredInput =
-  "The access has needed that since an earlier update, and was not replaced. Restore the Driver's earlier settings and " +
-  "run pulumi up. Change the Driver in a later update.";
+const adviceForStoredInput = [
+  "The access has needed that since an earlier update, and was not replaced.",
+  step("Restore the Driver's earlier settings and run pulumi up. Change the Driver in a later update.", {
+    do: "restoreDriver",
+  }),
+];
 
 /**
  * Call before a replacement deletes the old Secret and key first. If the new grant is bound to fail, this fails now, while

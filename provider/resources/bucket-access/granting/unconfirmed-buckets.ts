@@ -81,7 +81,10 @@ export async function grantingNewAccount<Result>(
     const decision = decideGrant(await newAccountFacts(ctx, bucketId, { olds, verifiedRights }, inputs));
     if (decision === "grant") {
       const cause = unrecordedBucketCause(bucketId, "The stack's keys can open it");
-      const text = `${cause}, and the new key gets no more rights than the old one. ${confirmationAdvice(bucketId)}`;
+      const text = [
+        `${cause}, and the new key gets no more rights than the old one.`,
+        confirmationAdvice(bucketId),
+      ];
       ctx.log.warn("access", inputs.logicalName, withCode("RecordMissing", text));
     }
     if (decision === "reject" && history.plan?.order === "deleteFirst" && olds?.granted)
@@ -95,10 +98,10 @@ function leftWithoutKey({ logicalName }: CheckedInputs, bucketId: string): CosiE
   const outcome =
     `No access to it was granted. The old key of access ${logicalName} is already revoked, so its workloads have no key ` +
     "until the replacement is finished";
-  return new CosiError(
-    "RecordMissing",
-    `${unrecordedBucketCause(bucketId, outcome)}. ${confirmationAdvice(bucketId)}`,
-  );
+  return new CosiError("RecordMissing", [
+    `${unrecordedBucketCause(bucketId, outcome)}.`,
+    confirmationAdvice(bucketId),
+  ]);
 }
 
 /**
@@ -128,7 +131,7 @@ export async function changingBuckets(
     ctx.log.warn(
       "access",
       after.logicalName,
-      withCode("RecordMissing", `${cause}. ${confirmationAdvice(unrecorded)}`),
+      withCode("RecordMissing", [`${cause}.`, confirmationAdvice(unrecorded)]),
     );
   });
 }
@@ -169,6 +172,6 @@ export async function requireGrantableAgain(ctx: RunContext, inputs: CheckedInpu
 
 function notReplaced({ logicalName }: CheckedInputs, bucketId: string): CosiError {
   const outcome = `Access ${logicalName} was not replaced, because its new key would gain rights on that bucket`;
-  const advice = `${confirmationAdvice(bucketId)} ${revocationAdvice}`;
-  return new CosiError("RecordMissing", `${unrecordedBucketCause(bucketId, outcome)}. ${advice}`);
+  const advice = [confirmationAdvice(bucketId), revocationAdvice];
+  return new CosiError("RecordMissing", [`${unrecordedBucketCause(bucketId, outcome)}.`, advice]);
 }

@@ -1,6 +1,6 @@
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
-import { CosiError, withCode } from "../../../util/errors";
+import { CosiError, withCode, step, type Message } from "../../../util/errors";
 import { isRecord, isUnknown, withoutNulls } from "../../../util/values";
 import { recordedUnsupported } from "../../driver/capabilities";
 import { isOtherDriver } from "../../driver/driver-reference";
@@ -74,10 +74,10 @@ export function requireModesWithinClass(inputs: AccessInputs): void {
   for (const [index, { accessMode }] of (inputs.additionalBuckets ?? []).entries()) {
     const problem = accessMode && accessModeProblem(accessMode, inputs);
     if (problem !== undefined)
-      throw new CosiError(
-        "IncompatibleClass",
-        `Access ${inputs.logicalName}: additionalBuckets[${index}].accessMode ${problem}`,
-      );
+      throw new CosiError("IncompatibleClass", [
+        `Access ${inputs.logicalName}: additionalBuckets[${index}].accessMode`,
+        problem,
+      ]);
   }
 }
 
@@ -119,10 +119,13 @@ function keepBucketId(
 function accessModeProblem(
   mode: AccessMode,
   { bucketAccessClassName, parameters }: AccessInputs,
-): string | undefined {
+): Message | undefined {
   if (!accessModes.includes(mode)) return 'must be "ro", "wo" or "rw".';
   const limit = parameters?.["accessMode"];
   if (bucketAccessClassName === undefined || (limit !== "ro" && limit !== "wo") || mode === limit)
     return undefined;
-  return `is "${mode}", but class ${bucketAccessClassName} allows only "${limit}". Remove it or use another class.`;
+  return [
+    `is "${mode}", but class ${bucketAccessClassName} allows only "${limit}".`,
+    step("Remove it or use another class.", { do: "remove", input: "additionalBuckets" }),
+  ];
 }

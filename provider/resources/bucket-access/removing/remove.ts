@@ -12,7 +12,7 @@ import type { Entry } from "../../../keys/situation";
 import type { RunContext } from "../../../run/context";
 import type { Observations } from "../../../keys/facts";
 import { errorText } from "../../../util/error-text";
-import { CosiError, errorDetail, withCode, withDiagnosticsLast } from "../../../util/errors";
+import { CosiError, errorDetail, withCode, withDiagnosticsLast, render, step } from "../../../util/errors";
 import { identifyAccess } from "../../../run/resource-id";
 import { isNew } from "../../../run/steps";
 import { finishPostponedDelete } from "../../bucket/removing/postponed-delete";
@@ -256,9 +256,13 @@ export async function revokeOrphanInStatus(
       revoke(permit, ctx, inputs, { accountId }),
     );
   } catch (error) {
-    const text =
-      `The state lacks the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)} ` +
-      "Alternatively, delete the account in the store and run pulumi up.";
+    const text = render([
+      `The state lacks the credentials of account ${accountId}, and it could not be revoked: ${errorDetail(error)}`,
+      step("Alternatively, delete the account in the store and run pulumi up.", {
+        do: "deleteAccount",
+        accountId,
+      }),
+    ]);
     throw failedAccess(
       inputs,
       { accountId, granted: null },

@@ -6,7 +6,7 @@ import { knownContract } from "../../../contracts/registry";
 import { confirmationAdvice } from "../../../driver/call/rejections";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
 import type { RunContext } from "../../../run/context";
-import { CosiError, withCode } from "../../../util/errors";
+import { CosiError, withCode, render, step } from "../../../util/errors";
 import { nameInputOf } from "../../../util/type-token";
 import { isOwned, type BucketOutputs } from "../state";
 
@@ -49,7 +49,7 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
   const problem =
     `The ownership record of bucket ${shown} is missing, so the driver will never delete it. Either its tags were ` +
     "overwritten, or it was deleted and created again, possibly by someone else. Until you confirm it, it gets no new " +
-    `access and no setting that can lose, lock or publish objects. ${confirmationAdvice(shown)}`;
+    `access and no setting that can lose, lock or publish objects. ${render(confirmationAdvice(shown))}`;
   // These resources cannot write the record again.
   if (bucket.objects !== undefined || knownContract(bucket.driver.contract)?.grantsAtCreate === true)
     return problem;
@@ -86,12 +86,21 @@ export function warnOfUndeletedBucket(ctx: RunContext, bucketId: string): void {
 
 /** The error for a replacement that would first delete a bucket without its record. */
 export function notReplacedError({ name, bucketId }: BucketOutputs): CosiError {
-  return new CosiError(
-    "RecordMissing",
-    `${unrecordedBucketCause(bucketId ?? name, "It was not deleted for its replacement")}. Check the bucket's objects. ` +
+  return new CosiError("RecordMissing", [
+    `${unrecordedBucketCause(bucketId ?? name, "It was not deleted for its replacement")}. Check the bucket's objects.`,
+    step(
       "If it is yours and you still need it, run pulumi up without what causes the replacement: a changed input, " +
-      "--replace, or the option replaceWith or replacementTrigger. To get a new bucket instead, remove this one and its " +
-      "accesses from the program and run pulumi up, which retains it. You can then add it again under another name. " +
+        "--replace, or the option replaceWith or replacementTrigger.",
+      { do: "avoidReplacement" },
+    ),
+    step(
+      "To get a new bucket instead, remove this one and its accesses from the program and run pulumi up, which retains " +
+        "it. You can then add it again under another name.",
+      { do: "startAnew" },
+    ),
+    step(
       "If this error repeats, the bucket is replaced along with another resource, so also undo the change of that resource.",
-  );
+      { do: "revertOtherResource" },
+    ),
+  ]);
 }

@@ -7,7 +7,7 @@ import { withReplaceWithFirst } from "../../../pulumi/replace-with-advice";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
 import type { ExportedState } from "../../../run/stack-state";
-import { CosiError } from "../../../util/errors";
+import { CosiError, step } from "../../../util/errors";
 import { belowStack, childUrn, dynamicPrefix } from "../../../util/type-token";
 import type { BucketInputs, BucketOutputs } from "../state";
 
@@ -16,18 +16,27 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
   const { bucketId, name, driver, existingBucketId } = bucket;
   const { object } = contractTerms(driver);
   const { formerStore, expected } = storeScope.getStore() ?? {};
-  const accept = formerStore === undefined ? "" : `${acceptStoreVariable}=${expected?.accepted ?? ""} `;
+  const acceptsStore = formerStore === undefined ? undefined : (expected?.accepted ?? "");
+  const accept = acceptsStore === undefined ? "" : `${acceptStoreVariable}=${acceptsStore} `;
   const target = urn === undefined ? `<URN of the ${object}>` : shellWord(urn);
   const rights = object === "bucket" ? "" : ", with its owner and privileges,";
   const alternative =
     existingBucketId === undefined
-      ? `To start with an empty ${object}, run \`${accept}pulumi up --replace ${target}\`.`
-      : "Otherwise, correct its id or remove it from the program.";
-  return new CosiError(
-    "BucketMissing",
+      ? step(`To start with an empty ${object}, run \`${accept}pulumi up --replace ${target}\`.`, {
+          do: "replace",
+          urn,
+          acceptsStore,
+        })
+      : step(
+          "Otherwise, correct its id or remove it from the program.",
+          { do: "correct", input: "existingBucketId" },
+          { do: "removeResource" },
+        );
+  return new CosiError("BucketMissing", [
     `${object === "bucket" ? "Bucket" : "Deployment"} ${bucketId ?? name} does not exist at driver ${driver.driverName} ` +
-      `and is not recreated. Restore it in the store${rights} and run pulumi up. ${alternative}`,
-  );
+      `and is not recreated. Restore it in the store${rights} and run pulumi up.`,
+    alternative,
+  ]);
 }
 
 /** What a bundled driver has said about a missing bucket that the store has under another name. */
@@ -50,7 +59,7 @@ export function warnOfMissingBucket(
   ctx.log.warn(
     contractTerms(driver).object,
     name,
-    withReplaceWithFirst(missingBucket(bucket, urn).message, state),
+    withReplaceWithFirst(missingBucket(bucket, urn), state),
     `missing ${driver.seed} ${name}`,
   );
 }

@@ -9,7 +9,7 @@ import { hasCode } from "../../../driver/call/outcome";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
 import { errorText } from "../../../util/error-text";
-import { CosiError } from "../../../util/errors";
+import { CosiError, step } from "../../../util/errors";
 import { isAppDatabaseUrn } from "../../../util/type-token";
 import { isBundledPostgresDriver } from "../../deployment/identity";
 import { servesExtension } from "../../driver/capabilities";
@@ -114,8 +114,13 @@ export async function takeOwnership(
     if (!hasCode(error, status.ALREADY_EXISTS)) throw error;
     throw new CosiError(
       "OwnershipNotTaken",
-      `${causeIn(error.details)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed. To take the bucket, ` +
-        "set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
+      [
+        `${causeIn(error.details)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed.`,
+        step(
+          "To take the bucket, set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
+          { do: "set", input: "takeOwnershipFrom" },
+        ),
+      ],
       { cause: error, diagnostics: error.call },
     );
   }
@@ -145,8 +150,11 @@ function notFound(
   }
   return new CosiError(
     "BucketNotFound",
-    `Bucket ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}. Correct ${input}. ` +
+    [
+      `Bucket ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}.`,
+      step(`Correct ${input}.`, { do: "correct", input: "existingBucketId" }),
       "pulumi-cosi inventory lists the buckets of a store.",
+    ],
     { cause },
   );
 }

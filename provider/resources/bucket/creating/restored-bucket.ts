@@ -4,7 +4,7 @@
 import { ownerOf } from "../../../contracts/metadata";
 import { contractTerms } from "../../../contracts/registry";
 import type { RunContext } from "../../../run/context";
-import { CosiError, errorDetail, withCode } from "../../../util/errors";
+import { CosiError, errorDetail, withCode, step } from "../../../util/errors";
 import {
   belowStack,
   childUrn,
@@ -51,12 +51,16 @@ export async function requireRestorable(
       ctx.log.warn(object, logicalName, withCode("NameRequired", text));
     } else if (isFound) {
       const renamesSecret = hasDefaultSecret(history) && former.logicalName !== logicalName;
-      throw new CosiError(
-        "NameRequired",
+      const secret = renamesSecret ? former.logicalName : undefined;
+      throw new CosiError("NameRequired", [
         `The ${object} of "${logicalName}" was not created, because the store still has the one that it had before it ` +
-          `was renamed and removed. To return to that data, set ${input}` +
-          `${renamesSecret ? ` and ${secretNameInput(former.logicalName)}` : ""}. To start empty, remove the aliases.`,
-      );
+          "was renamed and removed.",
+        step(
+          `To return to that data, set ${input}${secret === undefined ? "" : ` and ${secretNameInput(secret)}`}.`,
+          { do: "restoreNames", resource: logicalName, bucket: id, secret },
+        ),
+        "To start empty, remove the aliases.",
+      ]);
     }
   }
   return requireRestorableSecret(ctx, history);

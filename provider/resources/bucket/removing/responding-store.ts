@@ -4,7 +4,7 @@ import type { StoreMatch } from "../../../deletion/decision";
 import { acceptStoreVariable, storeScope } from "../../../driver/call/store-scope";
 import { hasAccount } from "../../../lifecycle/bucket-account";
 import type { RunContext } from "../../../run/context";
-import { CosiError, withCode } from "../../../util/errors";
+import { CosiError, withCode, step } from "../../../util/errors";
 import { acceptingMoveFrom, matchStore } from "../../store/store-match";
 import { askStore } from "../../store/store-presence";
 import type { BucketOutputs } from "../state";
@@ -39,14 +39,17 @@ export async function matchRespondingStore(
 
 /** The error for a replacement that would delete first, in a store at another address than the state records. */
 export function storeMovingError({ name, driver, __store: recorded = "" }: BucketOutputs): CosiError {
-  return new CosiError(
-    "DataProtected",
+  const acceptsStore = acceptingMoveFrom(recorded);
+  return new CosiError("DataProtected", [
     `The ${dataNoun(driver)} ${name} was not deleted for its replacement, because driver ${driver.driverName} reaches its ` +
-      "store at another address than the state records. If that store has a copy, a revert would also delete the original. " +
+      "store at another address than the state records. If that store has a copy, a revert would also delete the original.",
+    step(
       "Move the store in its own update: undo what causes the replacement, and run " +
-      `\`${acceptStoreVariable}=${acceptingMoveFrom(recorded)} pulumi up\`. ` +
-      "Then make the other change only if you want to delete the data.",
-  );
+        `\`${acceptStoreVariable}=${acceptsStore} pulumi up\`.`,
+      { do: "moveStoreFirst", acceptsStore },
+    ),
+    "Then make the other change only if you want to delete the data.",
+  ]);
 }
 
 /**

@@ -2,7 +2,7 @@ import { toWire, withStoredValue } from "../../../contracts/extension/convert";
 import { sameSetting, type SettingField, type WireSettings } from "../../../contracts/extension/fields";
 import { losesDeny, withoutConditionValues } from "../../../contracts/extension/policy";
 import type { RunContext } from "../../../run/context";
-import { CosiError } from "../../../util/errors";
+import { CosiError, step } from "../../../util/errors";
 import { isRecord, secretOutput, tryParseJson } from "../../../util/values";
 import type { BucketOutputs } from "../state";
 
@@ -33,11 +33,15 @@ export function reportOverwritten(ctx: RunContext, name: string, write: FirstWri
   const fields = write.fields.filter((field) => isSet(field, stored) && !sameSetting(field, stored, wanted));
   const losses = fields.flatMap((field) => lossOf(field, write) ?? []);
   if (isProtected && losses.length > 0) {
-    throw new CosiError(
-      "DataProtected",
-      `The settings of the adopted bucket ${name} were not applied. ${losses.join(" ")} ` +
-        "Declare the existing protection too, or set protectData to false.",
-    );
+    throw new CosiError("DataProtected", [
+      `The settings of the adopted bucket ${name} were not applied.`,
+      losses,
+      step("Declare the existing protection too, or set protectData to false.", {
+        do: "set",
+        input: "protectData",
+        value: false,
+      }),
+    ]);
   }
   for (const field of fields) {
     ctx.log.warn(

@@ -3,7 +3,7 @@ import type { SettingField } from "../../../contracts/extension/fields";
 import { causeIn } from "../../../driver/call/cause";
 import { hasCode } from "../../../driver/call/outcome";
 import type { RunContext } from "../../../run/context";
-import { CosiError } from "../../../util/errors";
+import { CosiError, step } from "../../../util/errors";
 import { explanationOf, missingBucket } from "../checking/missing-bucket";
 import { adoptionSteps } from "../planning/plan-errors";
 import { withoutSetting } from "./secret-settings";
@@ -23,16 +23,26 @@ export function explain(
     const cause = causeIn(error.details);
     const advice =
       write && error.details.report?.reason === "AdoptionRequired"
-        ? adoptionSteps(write.inputs, write.field)
-        : "Change or remove the setting, then run pulumi up.";
+        ? adoptionSteps(write.inputs, bucket.bucketId ?? bucket.name, write.field)
+        : step(
+            "Change or remove the setting, then run pulumi up.",
+            write ? { do: "removeSetting", field: write.field } : { do: "correct", input: "settings" },
+          );
     const masked = write ? withoutSetting(cause, write.inputs, write.field) : cause;
-    return new CosiError("SettingRejected", `${masked}. ${advice}`, { diagnostics: error.call });
+    return new CosiError("SettingRejected", [`${masked}.`, advice], { diagnostics: error.call });
   }
   if (hasCode(error, status.ALREADY_EXISTS)) {
     return new CosiError(
       "DataProtected",
-      `${causeIn(error.details)}. The setting was not applied. Declare it in the ` +
-        "stack that owns the bucket, or set protectData to false. If no stack manages it any more, set takeOwnershipFrom.",
+      [
+        `${causeIn(error.details)}. The setting was not applied.`,
+        step("Declare it in the stack that owns the bucket, or set protectData to false.", {
+          do: "set",
+          input: "protectData",
+          value: false,
+        }),
+        "If no stack manages it any more, set takeOwnershipFrom.",
+      ],
       { diagnostics: error.call },
     );
   }
@@ -47,10 +57,14 @@ export function explain(
 }
 
 export function irreversibleLock({ name }: BucketOutputs): CosiError {
-  return new CosiError(
-    "IrreversibleSetting",
-    `Object lock cannot be disabled on bucket ${name}. Use objectLock: {} to remove only the default retention.`,
-  );
+  return new CosiError("IrreversibleSetting", [
+    `Object lock cannot be disabled on bucket ${name}.`,
+    step("Use objectLock: {} to remove only the default retention.", {
+      do: "set",
+      input: "objectLock",
+      value: {},
+    }),
+  ]);
 }
 
 export function warnOfIdlePurge({ log }: RunContext, name: string): void {

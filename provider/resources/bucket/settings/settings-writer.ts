@@ -12,7 +12,7 @@ import { FailedResourceError } from "../../../pulumi/failed";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
 import { errorText } from "../../../util/error-text";
-import { CosiError } from "../../../util/errors";
+import { CosiError, stepsOf } from "../../../util/errors";
 import { connect } from "../../driver/driver-reference";
 import { productOf } from "../../driver/store-limits";
 import { isUnconfirmed } from "../../missing-record/decision";
@@ -233,8 +233,11 @@ export class SettingsWriter {
       ...withOverwritten(outs, olds, this.#overwritten),
       __managedSettings: [...this.#managed],
     };
-    const message = errorText(explain(outs, error, field && { inputs, field }));
-    return new FailedResourceError(message, inputs.name, outputs, { cause: error });
+    const explained = explain(outs, error, field && { inputs, field });
+    return new FailedResourceError(errorText(explained), inputs.name, outputs, {
+      cause: error,
+      steps: stepsOf(explained),
+    });
   }
 
   #client(stackOwners?: string[]) {

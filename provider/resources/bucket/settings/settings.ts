@@ -20,7 +20,7 @@ import { withProperties } from "../../../pulumi/failed";
 import type { RunContext } from "../../../run/context";
 import type { DeleteStep, DiffStep } from "../../../run/steps";
 import { errorText } from "../../../util/error-text";
-import { CosiError } from "../../../util/errors";
+import { CosiError, step } from "../../../util/errors";
 import { describeResource, identifyBucket } from "../../../run/resource-id";
 import { containsUnknown, isUnknown, sameValue } from "../../../util/values";
 import { isBundledS3Driver, recordedUnsupported, requireCapabilities } from "../../driver/capabilities";
@@ -216,10 +216,10 @@ function checkSoleWriter(ctx: RunContext, inputs: BucketInputs, { stored }: Buck
     const other = ctx.settingWriters.declaredBy(setting, resourceOf(inputs));
     ctx.settingWriters.declare(setting, resourceOf(inputs));
     if (other === undefined || other === former) continue;
-    failures.add(
-      "settings:",
-      `${field} of this bucket is also set by the resource ${describeResource(other)}, and each would overwrite the other. Set it in only one of them.`,
-    );
+    failures.add("settings:", [
+      `${field} of this bucket is also set by the resource ${describeResource(other)}, and each would overwrite the other.`,
+      step("Set it in only one of them.", { do: "removeSetting", field }),
+    ]);
   }
   return failures.result(inputs).failures ?? [];
 }
