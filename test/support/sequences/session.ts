@@ -21,9 +21,9 @@ import {
   type Slot,
   type StoreName,
 } from "./model/program";
-import { printedMove } from "../leave-data";
 import { intendedMoves } from "./model/left-data";
 import { changesIdentity } from "./model/replacements";
+import { actionsIn, shownActions, type ActionOf } from "./model/shown-advice";
 import {
   addressOf,
   isFullUpdate,
@@ -192,7 +192,7 @@ export class Session {
     const reverts = wasComplete && command.command === "up" ? { ...start, failed } : undefined;
     if (partial.length === 0) return true;
     const revert = () => this.#runOnce({ command: "up", skipPreview: true }, { reverts });
-    if ((await revert()).result.output.includes("To revert the rename, add aliases")) {
+    if (shownActions((await revert()).result, "revertRename").length > 0) {
       model.program = withReverseAliases(model.program, partial);
       await revert();
     }
@@ -535,15 +535,17 @@ export class Session {
     const { run, stop } = await this.attempt(command, history, variables);
     // A preview has changed nothing, so the user runs the printed command and goes on.
     const isPreviewed = stop?.code === "DataLeftBehind" && stop.isForeseen && command.skipPreview !== true;
-    if (isPreviewed && this.leaveData(stop.error)) return this.#runOnce(command, history, variables);
+    const [move] = actionsIn(stop?.steps ?? [], "leaveData");
+    if (isPreviewed && move !== undefined && this.leaveData(move))
+      return this.#runOnce(command, history, variables);
     if (stop !== undefined) this.onStop(stop);
     return run;
   }
 
   /** Runs the `pulumi config set` command of an error. @returns False if the configuration already has that move. */
-  leaveData(error: string): boolean {
+  leaveData({ old, successor }: ActionOf<"leaveData">): boolean {
     const before = this.#leaveData;
-    this.#leaveData = { ...before, ...printedMove(error) };
+    this.#leaveData = { ...before, [old]: successor };
     return !isDeepStrictEqual(before, this.#leaveData);
   }
 

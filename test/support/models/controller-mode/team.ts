@@ -67,9 +67,9 @@ export class Team {
     const invocation = { ...command, variables };
     let earlier = "";
     for (let attempt = 1; ; attempt += 1) {
-      const { status, output } = await this.stack.run(invocation);
+      const { status, output, steps } = await this.stack.run(invocation);
       if (attempt === 30 || !output.includes("Run the command again to keep waiting"))
-        return { status, output: earlier + output };
+        return { status, steps, output: earlier + output };
       earlier += `${output.replace(/^error: [^]*/m, "")}\n`;
     }
   }

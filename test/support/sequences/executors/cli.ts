@@ -2,6 +2,7 @@ import { spawn } from "node:child_process";
 import { once } from "node:events";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import type { Step } from "../../../../provider/util/errors";
 import { openLedger } from "../../../../tools/local/process-ledger";
 import { Stack } from "../../../../tools/local/stack";
 import { OwnTemporaryFolder } from "../../programs/leftovers";
@@ -12,6 +13,8 @@ import { untilKillPoint } from "./kill-point";
 
 /** Longer than any retry budget, even on an overloaded machine. */
 const commandLimitMilliseconds = 10 * 60_000;
+
+const recordsAdvice = `--require ${JSON.stringify(path.join(__dirname, "advice-recorder.cjs"))}`;
 
 /** Runs the Pulumi CLI with a file backend. */
 export const cliExecutor: Executor = {
@@ -53,15 +56,28 @@ class CliStack implements StackExecutor {
     await this.#configure(invocation.leaveData ?? {});
     const { environment, folder } = this.stack;
     fs.writeFileSync(path.join(folder, "program.json"), JSON.stringify(invocation.program));
+    const adviceFile = path.join(folder, "advice.jsonl");
+    fs.writeFileSync(adviceFile, "");
+    const steps = () =>
+      fs
+        .readFileSync(adviceFile, "utf8")
+        .split("\n")
+        .filter(Boolean)
+        .map((line) => JSON.parse(line) as Step);
     return untilKillPoint(folder, invocation.killAfter, async (variables, reached) => {
+      const env: NodeJS.ProcessEnv = {
+        ...environment.env,
+        ...this.stack.variables,
+        ...invocation.variables,
+        ...faultVariables(invocation),
+        ...variables,
+      };
       const cli = spawn(environment.pulumi, argumentsOf(invocation), {
         cwd: folder,
         env: {
-          ...environment.env,
-          ...this.stack.variables,
-          ...invocation.variables,
-          ...faultVariables(invocation),
-          ...variables,
+          ...env,
+          NODE_OPTIONS: `${env["NODE_OPTIONS"] ?? ""} ${recordsAdvice}`,
+          SEQUENCES_ADVICE_FILE: adviceFile,
         },
         stdio: ["ignore", "pipe", "pipe"],
       });
@@ -71,7 +87,8 @@ class CliStack implements StackExecutor {
       (await openLedger()).recordProcess("pulumi", cli.pid ?? 0);
       try {
         const ended = await Promise.race([closed, reached]);
-        if (ended !== "killed") return { status: cli.exitCode === 0 ? "succeeded" : "failed", output };
+        if (ended !== "killed")
+          return { status: cli.exitCode === 0 ? "succeeded" : "failed", output, steps: steps() };
         this.#killProcesses();
         await closed;
       } catch (cause) {
@@ -79,7 +96,7 @@ class CliStack implements StackExecutor {
         throw new Error(`pulumi ${invocation.command} did not finish:\n${output}`, { cause });
       }
       await this.stack.succeed(["cancel", "--yes"]);
-      return { status: "killed", output };
+      return { status: "killed", output, steps: [] };
     });
   }
 

@@ -1,4 +1,5 @@
 import type { KeyStatus } from "../../../../cli/status/report";
+import type { Step } from "../../../../provider/util/errors";
 
 /** Stands for another declaration, or for one of its outputs. */
 export interface Reference {
@@ -58,6 +59,8 @@ export interface Result {
   readonly status: "succeeded" | "failed" | "killed";
   /** Warnings and errors. */
   readonly output: string;
+  /** The advice that the package has rendered during the run. The output may not show all of it. */
+  readonly steps: readonly Step[];
   /** What `pulumi-cosi status` reports, with `asksStatus`. */
   readonly reported?: readonly KeyStatus[];
 }

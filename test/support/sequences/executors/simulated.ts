@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { createRequire } from "node:module";
 import { format } from "node:util";
 import type * as stackStatus from "../../../../cli/status/stack-status";
@@ -6,6 +7,7 @@ import type * as supervised from "../../../../provider/driver/process/supervised
 import type { CompleteProvider } from "../../../../provider/pulumi/hosted";
 import type * as context from "../../../../provider/run/context";
 import { errorText } from "../../../../provider/util/error-text";
+import type { Step } from "../../../../provider/util/errors";
 import { createRunFolder } from "../../../../tools/local/run-folder";
 import { withEnvironment } from "../../environment";
 import { Lifecycle, wire, type Properties } from "../../lifecycle";
@@ -201,12 +203,16 @@ async function collectingOutput(
   run: (log: (line: string) => void) => Promise<Result["status"]>,
 ): Promise<Result> {
   const lines: string[] = [];
+  const steps: Step[] = [];
+  const record = (step: unknown) => void steps.push(step as Step);
+  subscribe("pulumi-cosi:step", record);
   const { warn } = console;
   console.warn = (...parts: unknown[]) => lines.push(format(...parts));
   try {
-    return { status: await run((line) => lines.push(line)), output: lines.join("\n") };
+    return { status: await run((line) => lines.push(line)), output: lines.join("\n"), steps };
   } finally {
     console.warn = warn;
+    unsubscribe("pulumi-cosi:step", record);
   }
 }
 

@@ -12,9 +12,10 @@ import {
 } from "../model/program";
 import { changesIdentity } from "../model/replacements";
 import { fieldOf, isSupported, settingNamed, type SettingName } from "../model/settings";
-import { declarationsFor, partsOf } from "../model/world";
-import type { TestStore } from "../stores/test-store";
-import type { Advice, Follower } from "./follower";
+import { actionsIn } from "../model/shown-advice";
+import { declarationsFor, partsOf, addressOf } from "../model/world";
+import { type TestStore, recordedOwner } from "../stores/test-store";
+import { type Advice, type Follower, on } from "./follower";
 import { accessIn, bucketNameIn, earlierDeclarations, nameInUrn, ownBucketsIn, subjectsOf } from "./subjects";
 
 /** Changes the first declaration that the error can be about, and that the change affects. */
@@ -84,7 +85,7 @@ async function giveUpData(
   // replacement, and the successor has not been created yet.
   const { command, stateAfter } = user.stop.run;
   const isReplaced = stateAfter.some(({ urn, isComplete }) => urn.includes(":Bucket::") && !isComplete);
-  const replacesAgain = !isReplaced && user.stop.error.includes("This delete is part of a replacement");
+  const replacesAgain = !isReplaced && actionsIn(user.stop.steps, "avoidReplacement").length > 0;
   user.options = { emptied, ...(replacesAgain && { replace: command.replace, role: command.role }) };
   return emptied.length > 0;
 }
@@ -140,416 +141,377 @@ async function startAnew(user: Follower, declarations: readonly BucketSpec[]): P
 
 /** It comes before all other advice, because that advice can replace the resource that the option names. */
 export const replaceWithAdvice: readonly Advice[] = [
-  {
-    says: /To keep that data, first remove the option, and apply only that change with `pulumi up (--target [^`]+)`/,
-    async follow(user, targets) {
-      const named = [...targets.matchAll(/--target '?([^' ]+)/g)].map(([, urn = ""]) => nameInUrn(urn));
-      // The user does not want the data of a bucket that has left the program.
-      const slots = user.session.program.buckets
-        .filter((bucket) => named.some((name) => continues(bucket, { name, aliases: [] })))
-        .map(({ slot }) => slot);
-      for (const slot of slots) {
-        user.changePlan((program) =>
-          Object.assign(bucketIn(program, slot) ?? {}, { replaceWith: undefined }),
-        );
-        const only = structuredClone(user.session.program);
-        for (const bucket of only.buckets) if (bucket.slot === slot) undoReplacement(user, bucket);
-        await user.updateOnly(slot, only);
-      }
-      return slots.length > 0;
-    },
-  },
-  {
-    says: /If the program uses the option replaceWith, first remove it/,
-    follow: (user) =>
+  on("removeReplaceWith", async (user, { targets = [] }) => {
+    const named = targets.map(nameInUrn);
+    // The user does not want the data of a bucket that has left the program.
+    const slots = user.session.program.buckets
+      .filter((bucket) => named.some((name) => continues(bucket, { name, aliases: [] })))
+      .map(({ slot }) => slot);
+    for (const slot of slots) {
+      user.changePlan((program) => Object.assign(bucketIn(program, slot) ?? {}, { replaceWith: undefined }));
+      const only = structuredClone(user.session.program);
+      for (const bucket of only.buckets) if (bucket.slot === slot) undoReplacement(user, bucket);
+      await user.updateOnly(slot, only);
+    }
+    return slots.length > 0;
+  }),
+  on(
+    "removeReplaceWith",
+    (user, { targets }) =>
+      targets === undefined &&
       user.changePlan(({ buckets }) => {
         for (const bucket of buckets) bucket.replaceWith &&= undefined;
       }),
-  },
-  {
-    says: /would delete its data\. To leave it as it is, remove that option\./,
-    follow: (user) =>
+  ),
+  on(
+    "remove",
+    (user, { input, first }) =>
+      input === "replaceWith" &&
+      first !== true &&
       changeSubject(user, (bucket) => {
         bucket.replaceWith &&= undefined;
       }),
-  },
-  {
-    says: /would delete its data\. To leave it as it is, remove that option and run pulumi up before this change/,
-    follow: (user) =>
+  ),
+  on(
+    "remove",
+    (user, { input, first }) =>
+      input === "replaceWith" &&
+      first === true &&
       updateFirst(user, (bucket) => {
         bucket.replaceWith = undefined;
       }),
-  },
+  ),
 ];
 
 export const bucketAdvice: readonly Advice[] = [
-  {
-    says: /If it is yours, confirm that by running pulumi up once with PULUMI_COSI_ACCEPT_BUCKET=([\w-]+)/,
-    follow(user, name) {
-      const bucket = inspectBucket(user, name);
-      if (bucket?.isOwn === true) user.options = { confirms: bucket.address };
-      return bucket?.isOwn === true;
-    },
-  },
-  {
-    says: /(?<=ACCEPT_BUCKET=([\w-]+)\. )If it is not yours, remove the bucket and its accesses from the program and run pulumi up(?=.* add it again under another name)/,
-    async follow(user, name) {
-      const bucket = inspectBucket(user, name);
-      return (
-        bucket?.isOwn === false &&
-        (await startAnew(
-          user,
-          declarationsFor(bucket.address, [user.session.program], user.session.model.state),
-        ))
-      );
-    },
-  },
-  {
-    says: /If this error repeats, the bucket is replaced along with another resource, so also undo the change of that resource/,
-    // It repeats after the user has removed the option or the bucket, because Pulumi takes `replaceWith` from the state.
-    follow: (user) =>
+  on("repeatWith", (user, { variable, value: name }) => {
+    if (variable !== "PULUMI_COSI_ACCEPT_BUCKET") return false;
+    const bucket = inspectBucket(user, name);
+    if (bucket?.isOwn === true) user.options = { confirms: bucket.address };
+    return bucket?.isOwn === true;
+  }),
+  on("startAnew", async (user, { bucketId: name }) => {
+    if (name === undefined) return false;
+    const bucket = inspectBucket(user, name);
+    return (
+      bucket?.isOwn === false &&
+      (await startAnew(
+        user,
+        declarationsFor(bucket.address, [user.session.program], user.session.model.state),
+      ))
+    );
+  }),
+  // It repeats after the user has removed the option or the bucket, because Pulumi takes `replaceWith` from the state.
+  on(
+    "revertOtherResource",
+    (user) =>
       subjectsOf(user).every(({ replaceWith }) => replaceWith === undefined) &&
       user.changePlan(({ buckets }) => {
         for (const leader of buckets.filter(({ slot }) => leadersOf(user).includes(slot)))
           undoReplacement(user, leader);
       }),
-  },
-  {
-    says: /If it is yours and you still need it, run pulumi up without what causes the replacement/,
-    follow(user) {
-      if (ownBucketsIn(user).length === 0) return false;
-      // The command is repeated without `--replace`.
-      changeSubject(user, (bucket) => {
-        undoReplacement(user, bucket);
-      });
-      return true;
-    },
-  },
-  {
-    says: /To get a new bucket instead, remove this one and its accesses from the program and run pulumi up.* add it again under another name/,
-    // With `replaceWith`, the first of the two updates may repeat the error, which `startAnew` would take for a dead end.
-    follow: (user) =>
-      leadersOf(user).length === 0
+  ),
+  on("avoidReplacement", (user) => {
+    if (user.stop.code !== "RecordMissing") return false;
+    if (ownBucketsIn(user).length === 0) return false;
+    // The command is repeated without `--replace`.
+    changeSubject(user, (bucket) => {
+      undoReplacement(user, bucket);
+    });
+    return true;
+  }),
+  // With `replaceWith`, the first of the two updates may repeat the error, which `startAnew` would take for a dead end.
+  on(
+    "startAnew",
+    (user, { bucketId }) =>
+      bucketId === undefined &&
+      (leadersOf(user).length === 0
         ? startAnew(user, subjectsOf(user))
         : changeSubject(user, (bucket, program) => {
             removeBucket(program, bucket);
-          }),
-  },
-  {
-    says: /deletionPolicy to "Retain" and run pulumi up before this change/,
-    follow: (user) =>
+          })),
+  ),
+  on(
+    "retain",
+    (user, { first }) =>
+      first === true &&
       updateFirst(user, (bucket) => {
         bucket.policy = "Retain";
       }),
-  },
-  {
-    says: /Run pulumi up with only the Driver's change, then|undo what causes the replacement, and run `PULUMI_COSI_ACCEPT_STORE=(\S+) pulumi up`/,
-    follow(user, accepted) {
-      const { store } = user.session.program;
-      if (accepted !== "") user.variables["PULUMI_COSI_ACCEPT_STORE"] = accepted;
-      return updateFirst(user, (_, program) => {
-        program.store = store;
+  ),
+  on("moveStoreFirst", (user, { acceptsStore }) => {
+    const { store } = user.session.program;
+    if (acceptsStore !== undefined) user.variables["PULUMI_COSI_ACCEPT_STORE"] = acceptsStore;
+    return updateFirst(user, (_, program) => {
+      program.store = store;
+    });
+  }),
+  on("replace", (user, { urn, acceptsStore }) => {
+    const bucket = user.session.program.buckets.find(({ name }) => name === nameInUrn(urn ?? ""));
+    if (bucket === undefined) return false;
+    if (acceptsStore) user.variables["PULUMI_COSI_ACCEPT_STORE"] = acceptsStore;
+    user.options = { command: "up", replace: bucket.slot };
+    user.giveUpRevert();
+    return true;
+  }),
+  on("createBucket", async (user) => {
+    const name = bucketNameIn(user.stop.error);
+    // After a failed move and its revert, the latest program names the store that has the bucket.
+    for (const { bucket, program } of earlierDeclarations(user, name)) {
+      const store = bucket.usesNextDriver ? "second" : program.store;
+      if (bucket.adopts && (await user.session.createBucket(`${store}/${name}`, {}))) return true;
+    }
+    return false;
+  }),
+  on("replace", (user, { urn }) => {
+    if (urn !== undefined) return false;
+    const { program } = user.session;
+    const [subject] = subjectsOf(user);
+    const owner = bucketIn(program, subject?.shares) ?? subject;
+    if (owner === undefined || owner.adopts) return false;
+    user.options = { command: "up", replace: owner.slot };
+    user.giveUpRevert();
+    return true;
+  }),
+  on("correct", async (user, { input }) => {
+    if (input !== "existingBucketId") return false;
+    const { session } = user;
+    const slots = subjectsOf(user).flatMap(({ adopts, slot }) => (adopts ? slot : []));
+    const id = `advised-${session.program.renames + 1}`;
+    const isChanged =
+      slots.length > 0 &&
+      user.changePlan((program) => {
+        program.renames += 1;
+        for (const bucket of program.buckets.filter(({ slot, shares }) => slots.includes(slot) && !shares))
+          Object.assign(bucket, { bucket: id }, bucket.takesFrom && { takesFrom: "none" });
       });
-    },
-  },
-  {
-    says: /To start with an empty bucket, run `(?:PULUMI_COSI_ACCEPT_STORE=(\S+) )?pulumi up --replace '?(urn:[^'`]+)'?`/,
-    follow(user, store, urn) {
-      const bucket = user.session.program.buckets.find(({ name }) => name === nameInUrn(urn));
-      if (bucket === undefined) return false;
-      if (store !== "") user.variables["PULUMI_COSI_ACCEPT_STORE"] = store;
-      user.options = { command: "up", replace: bucket.slot };
-      user.giveUpRevert();
-      return true;
-    },
-  },
-  {
-    says: /If the bucket was adopted, create an empty one of that name in the store that the unconfirmed grant was sent to/,
-    async follow(user) {
-      const name = bucketNameIn(user.stop.error);
-      // After a failed move and its revert, the latest program names the store that has the bucket.
-      for (const { bucket, program } of earlierDeclarations(user, name)) {
-        const store = bucket.usesNextDriver ? "second" : program.store;
-        if (bucket.adopts && (await user.session.createBucket(`${store}/${name}`, {}))) return true;
-      }
-      return false;
-    },
-  },
-  {
-    says: /`pulumi up --replace <URN of the bucket>`/,
-    follow(user) {
-      const { program } = user.session;
-      const [subject] = subjectsOf(user);
-      const owner = bucketIn(program, subject?.shares) ?? subject;
-      if (owner === undefined || owner.adopts) return false;
-      user.options = { command: "up", replace: owner.slot };
-      user.giveUpRevert();
-      return true;
-    },
-  },
-  {
-    says: /check existingBucketId if it was adopted|Correct existingBucketId|correct its id/,
-    async follow(user) {
-      const { session } = user;
-      const slots = subjectsOf(user).flatMap(({ adopts, slot }) => (adopts ? slot : []));
-      const id = `advised-${session.program.renames + 1}`;
-      const isChanged =
-        slots.length > 0 &&
-        user.changePlan((program) => {
-          program.renames += 1;
-          for (const bucket of program.buckets.filter(({ slot, shares }) => slots.includes(slot) && !shares))
-            Object.assign(bucket, { bucket: id }, bucket.takesFrom && { takesFrom: "none" });
-        });
-      if (!isChanged) return false;
-      for (const { usesNextDriver } of session.program.buckets.filter(({ bucket }) => bucket === id))
-        await session.createBucket(`${usesNextDriver ? "second" : session.program.store}/${id}`, {});
-      return true;
-    },
-  },
-  {
-    says: /correct its id or remove it from the program/,
-    // A resource that takes its id from another one has no id to correct.
-    follow: (user) =>
+    if (!isChanged) return false;
+    for (const { usesNextDriver } of session.program.buckets.filter(({ bucket }) => bucket === id))
+      await session.createBucket(`${usesNextDriver ? "second" : session.program.store}/${id}`, {});
+    return true;
+  }),
+  // A resource that takes its id from another one has no id to correct.
+  on(
+    "removeResource",
+    (user) =>
+      user.stop.code === "BucketMissing" &&
       changeSubject(user, (bucket, program) => {
         if (bucket.shares !== undefined) removeBucket(program, bucket);
       }),
-  },
-  {
-    says: /Remove it from the program and run pulumi up/,
-    follow: (user) =>
+  ),
+  on(
+    "removeResource",
+    (user) =>
+      user.stop.code !== "BucketMissing" &&
       changeSubject(user, (bucket, program) => {
         removeBucket(program, bucket);
       }),
-  },
-  {
-    says: /its owner is "(\w+)".* set takeOwnershipFrom to its owner/,
-    follow: (user, owner) =>
-      changeSubject(user, (bucket) => {
-        bucket.takesFrom &&= owner;
+  ),
+  on(
+    "set",
+    (user, { input }) =>
+      input === "takeOwnershipFrom" &&
+      changeSubject(user, (bucket, program) => {
+        const { checker, model } = user.session;
+        const address = addressOf(program, bucket, model.state);
+        const owner = (address && recordedOwner(checker.observation.buckets.get(address))) ?? "none";
+        // The user copies the owner from the message.
+        if (user.stop.error.includes(JSON.stringify(owner))) bucket.takesFrom &&= owner;
       }),
-  },
-  {
-    says: /adopt it with existingBucketId "([^"]+)"\. (?:Add|Replace \w+ with) existingBucketId, and run/,
-    follow: (user, id) =>
-      changeSubject(user, (bucket) => {
+  ),
+  on("adopt", (user, { bucketId: id }) =>
+    changeSubject(user, (bucket) => {
+      adopt(bucket, id);
+    }),
+  ),
+  on("renameRule", (user) =>
+    changeSubject(user, (bucket, program) => {
+      if (bucket.settings.includes("expire-all")) bucket.ruleSuffix = newName(program);
+    }),
+  ),
+  on("adoptInSteps", (user, { bucketId: id, field, retains }) =>
+    changeSubject(user, (bucket) => {
+      const valueOf = ({ settings }: BucketSpec) => settings.filter((name) => isOfField(name, field)).join();
+      const isUnchanged = user.session.model.inForce.every(({ buckets }) =>
+        buckets.some((each) => continues(bucket, each) && valueOf(each) === valueOf(bucket)),
+      );
+      if (!isUnchanged || valueOf(bucket) === "") return;
+      if (retains) bucket.policy = "Retain";
+      else adopt(bucket, id);
+    }),
+  ),
+  on("adoptInSteps", async (user, { bucketId: id, field, retains }) => {
+    const { session } = user;
+    const [subject] = subjectsOf(user);
+    if (subject === undefined) return false;
+    const isAffected = (name: SettingName) => isOfField(name, field);
+    const valueOf = ({ settings }: BucketSpec) => settings.filter(isAffected).join();
+    const applied = session.model.inForce
+      .flatMap(({ buckets }) => buckets)
+      .findLast((each) => continues(subject, each) && valueOf(each) !== valueOf(subject));
+    const step = (settings: BucketSpec["settings"], change: (bucket: BucketSpec) => void) => {
+      const program = structuredClone(session.program);
+      for (const bucket of program.buckets.filter(({ slot }) => slot === subject.slot)) {
+        bucket.settings = [
+          ...bucket.settings.filter((name) => !isAffected(name)),
+          ...settings.filter(isAffected),
+        ];
+        change(bucket);
+      }
+      return program;
+    };
+    const undone = field === "versioning" ? [] : (applied?.settings ?? []);
+    const keepVersioning = ({ settings }: BucketSpec) => {
+      const isAsked = field === "versioning" || field === "objectLock";
+      if (isAsked && !settings.some((name) => isOfField(name, "versioning"))) settings.push("versioning");
+    };
+    await user.update(
+      step(undone, (bucket) => {
+        keepVersioning(bucket);
+        if (retains) bucket.policy = "Retain";
+      }),
+    );
+    await user.update(
+      step(undone, (bucket) => {
+        keepVersioning(bucket);
         adopt(bucket, id);
       }),
-  },
-  {
-    says: /If the change is deliberate or a revert, give the rule a new id/,
-    follow: (user) =>
-      changeSubject(user, (bucket, program) => {
-        if (bucket.settings.includes("expire-all")) bucket.ruleSuffix = newName(program);
-      }),
-  },
-  {
-    says: /existingBucketId "([^"]+)".* If the program has not changed (\w+), (do only step 2|only set deletionPolicy to "Retain")/,
-    follow: (user, id, field, step) =>
-      changeSubject(user, (bucket) => {
-        const valueOf = ({ settings }: BucketSpec) =>
-          settings.filter((name) => isOfField(name, field)).join();
-        const isUnchanged = user.session.model.inForce.every(({ buckets }) =>
-          buckets.some((each) => continues(bucket, each) && valueOf(each) === valueOf(bucket)),
-        );
-        if (!isUnchanged || valueOf(bucket) === "") return;
-        if (step.includes("Retain")) bucket.policy = "Retain";
-        else adopt(bucket, id);
-      }),
-  },
-  {
-    says: /existingBucketId "([^"]+)".* \(1\) (?:Undo only the change to|Set) (\w+)(.*)\. \(2\) (?:Add|Replace \w+ with) existingBucketId\. \(3\) Change/,
-    async follow(user, id, field, more) {
-      const { session } = user;
-      const [subject] = subjectsOf(user);
-      if (subject === undefined) return false;
-      const isAffected = (name: SettingName) => isOfField(name, field);
-      const valueOf = ({ settings }: BucketSpec) => settings.filter(isAffected).join();
-      const applied = session.model.inForce
-        .flatMap(({ buckets }) => buckets)
-        .findLast((each) => continues(subject, each) && valueOf(each) !== valueOf(subject));
-      const step = (settings: BucketSpec["settings"], change: (bucket: BucketSpec) => void) => {
-        const program = structuredClone(session.program);
-        for (const bucket of program.buckets.filter(({ slot }) => slot === subject.slot)) {
-          bucket.settings = [
-            ...bucket.settings.filter((name) => !isAffected(name)),
-            ...settings.filter(isAffected),
-          ];
-          change(bucket);
-        }
-        return program;
-      };
-      const undone = field === "versioning" ? [] : (applied?.settings ?? []);
-      const keepVersioning = ({ settings }: BucketSpec) => {
-        const isAsked = `${field}${more}`.includes("versioning to true");
-        if (isAsked && !settings.some((name) => isOfField(name, "versioning"))) settings.push("versioning");
-      };
-      await user.update(
-        step(undone, (bucket) => {
-          keepVersioning(bucket);
-          if (more.includes('deletionPolicy to "Retain"')) bucket.policy = "Retain";
-        }),
-      );
-      await user.update(
-        step(undone, (bucket) => {
-          keepVersioning(bucket);
-          adopt(bucket, id);
-        }),
-      );
-      session.model.program = step(subject.settings, () => undefined);
-      return true;
-    },
-  },
-  {
-    says: /existingBucketId "([^"]+)". Keep the claim, move its setting (\w+) to a cosi\.Bucket with that existingBucketId/,
-    follow: (user, id, field) =>
-      changeSubject(user, (claim, program) => {
-        // If the rejected change removes the setting, the user moves its earlier value.
-        const earlier = earlierDeclarations(user, id).map(({ bucket }) => bucket);
-        const moved =
-          [claim, ...earlier]
-            .map(({ settings }) => settings.filter((name) => isOfField(name, field)))
-            .find((names) => names.length > 0) ?? [];
-        if (!claim.isClaim || moved.length === 0) return;
-        claim.settings = claim.settings.filter((name) => !moved.includes(name));
-        const name = newName(program);
-        program.buckets.push({
-          ...{ slot: name, name, aliases: [], isApp: false, accesses: {}, settings: moved },
-          ...{ bucket: id, adopts: true, policy: "Retain", protectData: true },
-        });
-      }),
-  },
-  {
-    says: /To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain"/,
-    follow: (user) =>
+    );
+    session.model.program = step(subject.settings, () => undefined);
+    return true;
+  }),
+  on("moveSetting", (user, { bucketId: id, field }) =>
+    changeSubject(user, (claim, program) => {
+      // If the rejected change removes the setting, the user moves its earlier value.
+      const earlier = earlierDeclarations(user, id).map(({ bucket }) => bucket);
+      const moved =
+        [claim, ...earlier]
+          .map(({ settings }) => settings.filter((name) => isOfField(name, field)))
+          .find((names) => names.length > 0) ?? [];
+      if (!claim.isClaim || moved.length === 0) return;
+      claim.settings = claim.settings.filter((name) => !moved.includes(name));
+      const name = newName(program);
+      program.buckets.push({
+        ...{ slot: name, name, aliases: [], isApp: false, accesses: {}, settings: moved },
+        ...{ bucket: id, adopts: true, policy: "Retain", protectData: true },
+      });
+    }),
+  ),
+  on(
+    "remove",
+    (user, { input }) =>
+      input === "takeOwnershipFrom" &&
       changeSubject(user, (bucket) => {
         Object.assign(bucket, { takesFrom: undefined, policy: "Retain" });
       }),
-  },
-  {
-    says: /(?:[cC]hoose|[uU]se|[sS]et|Give one of them) another (?:name|bucketName)/,
-    follow: (user) =>
+  ),
+  on(
+    "chooseName",
+    (user, { of }) =>
+      of !== "Secret" &&
       changeSubject(user, (bucket, program) => {
         if (!bucket.adopts) bucket.bucket = newName(program);
       }),
-  },
-  {
-    says: /To keep the data instead, run pulumi up without .* the option replaceWith/,
-    // Only a user who reverts wants to keep the data. The revert goes on, so its invariants still apply.
-    follow(user) {
-      const [subject] = subjectsOf(user);
-      return (
-        user.stop.run.reverts !== undefined &&
-        user.session.edit(({ buckets }) => {
-          for (const bucket of buckets) if (bucket.slot === subject?.slot) bucket.replaceWith = undefined;
-        })
-      );
-    },
-  },
-  {
-    says: /is not empty.*Declare it again in the program\.(?: If you renamed it, [^.]*\.)? To keep the data, set \w+ to "Retain"\..* Apply that with pulumi up,/,
-    // After a destroy, a replacement or a rename, the user gives up the data instead.
-    follow: (user) =>
+  ),
+  // Only a user who reverts wants to keep the data. The revert goes on, so its invariants still apply.
+  on("avoidReplacement", (user) => {
+    if (!(user.stop.code !== "RecordMissing")) return false;
+    const [subject] = subjectsOf(user);
+    return (
+      user.stop.run.reverts !== undefined &&
+      user.session.edit(({ buckets }) => {
+        for (const bucket of buckets) if (bucket.slot === subject?.slot) bucket.replaceWith = undefined;
+      })
+    );
+  }),
+  // After a destroy, a replacement or a rename, the user gives up the data instead.
+  on(
+    "declareAgain",
+    (user) =>
       subjectsOf(user).length === 0 &&
       updateFirst(user, (bucket) => {
         bucket.policy = "Retain";
       }),
-  },
-  {
-    says: /is not empty.*(?:; remove them|remove the objects in the store and repeat the command)|remove the object or its protection, then delete again/,
-    follow: (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket)),
-  },
-  {
-    says: / to keep (?:it|the bucket), remove the resource with pulumi state delete.*\n.*DeleteBucket: /,
-    async follow(user) {
-      const name = bucketNameIn(user.stop.error);
-      const { program, state } = user.session.model;
-      const isNeeded = ownBucketsIn(user).every(
-        (address) =>
-          user.stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0,
-      );
-      const isDeclared = (urn: string) =>
-        user.stop.run.command.command === "up" &&
-        program.buckets.some((bucket) => bucket.name === nameInUrn(urn));
-      const entry = state.find(
-        ({ urn, outputs, isComplete }) =>
-          urn.includes(":Bucket::") && outputs["name"] === name && !(isComplete && isDeclared(urn)),
-      );
-      return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn, name);
-    },
-  },
-  {
-    says: /The bucket (\S+) may exist, .* check the backend and run pulumi state delete/,
-    follow({ session }, name) {
-      const entry = session.model.state.find(
-        ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === name,
-      );
-      return entry !== undefined && session.deleteFromState(entry.urn, name);
-    },
-  },
-  {
-    says: / delete it in the store.*\n.*DeleteBucket: /,
-    follow: (user) => giveUpData(user, (store, bucket) => store.deleteBucket(bucket)),
-  },
-  {
-    says: /(?:The setting was not applied\. .*|Declare the existing protection too,) or set protectData to false/,
-    // The error is about a resource that has adopted the bucket, even if its owner is in the same program.
-    follow: (user) =>
+  ),
+  on("emptyBucket", (user) => giveUpData(user, (store, bucket) => store.emptyBucket(bucket))),
+  on("forget", async (user, { of, name: given }) => {
+    if (!(of === "bucket" && given === undefined)) return false;
+    const name = bucketNameIn(user.stop.error);
+    const { program, state } = user.session.model;
+    const isNeeded = ownBucketsIn(user).every(
+      (address) =>
+        user.stop.run.command.command === "up" && declarationsFor(address, [program], state).length > 0,
+    );
+    const isDeclared = (urn: string) =>
+      user.stop.run.command.command === "up" &&
+      program.buckets.some((bucket) => bucket.name === nameInUrn(urn));
+    const entry = state.find(
+      ({ urn, outputs, isComplete }) =>
+        urn.includes(":Bucket::") && outputs["name"] === name && !(isComplete && isDeclared(urn)),
+    );
+    return isNeeded && entry !== undefined && user.session.deleteFromState(entry.urn, name);
+  }),
+  on("forget", ({ session }, { of, name }) => {
+    const entry = session.model.state.find(
+      ({ urn, outputs }) => urn.includes(":Bucket::") && outputs["name"] === name,
+    );
+    return (
+      of === "bucket" && name !== undefined && entry !== undefined && session.deleteFromState(entry.urn, name)
+    );
+  }),
+  on("deleteBucket", (user) => giveUpData(user, (store, bucket) => store.deleteBucket(bucket))),
+  // The error is about a resource that has adopted the bucket, even if its owner is in the same program.
+  on(
+    "set",
+    (user, { input }) =>
+      input === "protectData" &&
       changeSubject(user, (bucket) => {
         if (bucket.settings.length > 0 && (bucket.adopts || bucket.shares !== undefined))
           bucket.protectData = false;
       }),
-  },
-  {
-    says: /setting "(\w+)".* Change or remove the setting/,
-    follow: (user, field) =>
-      changeSubject(user, (bucket) => {
-        removeSetting(bucket, field);
-      }),
-  },
-  {
-    says: /parameters: key "\w+".*; change or remove the parameter/,
-    follow: (user) =>
+  ),
+  on("removeSetting", (user, { field }) =>
+    changeSubject(user, (bucket) => {
+      removeSetting(bucket, field);
+      bucket.settings = bucket.settings.filter((name) => fieldOf(name) !== field);
+    }),
+  ),
+  on(
+    "remove",
+    (user, { input }) =>
+      input === "parameters" &&
       changeSubject(user, (bucket) => {
         bucket.parameter = undefined;
       }),
-  },
-  {
-    says: /settings: (\w+) of this bucket is also set .* Set it in only one of them/,
-    follow: (user, field) =>
-      changeSubject(user, (bucket) => {
-        bucket.settings = bucket.settings.filter((name) => fieldOf(name) !== field);
-      }),
-  },
-  {
-    says: /(?:Cannot configure bucket|settings: Driver) .* Remove the input that needs it/,
-    follow: (user) =>
-      changeSubject(user, (bucket, { store }) => {
-        const { backend } = user.session.checker.stores[store];
-        bucket.settings = bucket.settings.filter((name) => isSupported(settingNamed(name), backend));
-      }),
-  },
-  {
-    says: /Cannot configure access .* does not support (\w+).* Remove the input that needs it/,
-    follow: (user, feature) =>
-      user.changePlan((program) => {
-        const change = feature === "roles" ? { serviceAccount: undefined } : { limit: undefined };
-        Object.assign(accessIn(user.stop, program) ?? {}, change);
-      }),
-  },
-  {
-    says: /Use objectLock: \{\} to remove only the default retention/,
-    follow: (user) =>
+  ),
+  on("removeUnsupported", (user) =>
+    changeSubject(user, (bucket, { store }) => {
+      const { backend } = user.session.checker.stores[store];
+      bucket.settings = bucket.settings.filter((name) => isSupported(settingNamed(name), backend));
+    }),
+  ),
+  on("removeUnsupported", (user, { features }) =>
+    user.changePlan((program) => {
+      const change = features.includes("roles") ? { serviceAccount: undefined } : { limit: undefined };
+      Object.assign(accessIn(user.stop, program) ?? {}, change);
+    }),
+  ),
+  on(
+    "set",
+    (user, { input }) =>
+      input === "objectLock" &&
       changeSubject(user, (bucket) => {
         removeSetting(bucket, "objectLock");
         bucket.settings.push("lock");
       }),
-  },
-  {
-    says: /additionalBuckets\[0\]\.accessMode .* Remove it or use another class|remove it from the access's additional buckets/,
-    follow: (user) =>
+  ),
+  on(
+    "remove",
+    (user, { input }) =>
+      input === "additionalBuckets" &&
       user.changePlan((program) => {
         for (const access of program.buckets.flatMap(accessesOf))
           if (access.name === accessIn(user.stop, program)?.name) access.alsoReads = undefined;
       }),
-  },
+  ),
 ];

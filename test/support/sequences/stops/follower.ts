@@ -1,17 +1,25 @@
 import { errorText } from "../../../../provider/util/error-text";
+import type { Action } from "../../../../provider/util/errors";
 import { runText, type Finding } from "../findings";
 import { Violation } from "../invariant-checker";
 import { withReverseAliases, type Program, type Slot } from "../model/program";
+import { actionsIn, type ActionOf } from "../model/shown-advice";
 import type { Command, Run } from "../model/world";
 import type { Session } from "../session";
 import type { Stop } from "./stop";
 
-/** One sentence of advice, and what a user does who reads it. */
+/** What a user does for one kind of action. */
 export interface Advice {
-  /** Matches the advice itself, never the error code, so it stops matching when a message drops the advice. */
-  readonly says: RegExp;
+  readonly kind: Action["do"];
   /** @returns False if the advice has a condition that does not hold. Nothing has been changed then. */
-  readonly follow: (user: Follower, ...groups: string[]) => boolean | Promise<boolean>;
+  readonly follow: (user: Follower, action: Action) => boolean | Promise<boolean>;
+}
+
+export function on<Kind extends Action["do"]>(
+  kind: Kind,
+  follow: (user: Follower, action: ActionOf<Kind>) => boolean | Promise<boolean>,
+): Advice {
+  return { kind, follow: (user, action) => follow(user, action as ActionOf<Kind>) };
 }
 
 /** Each bucket of a stack can stop an update several times, for different reasons. */
@@ -127,17 +135,22 @@ export class Follower {
     }
   }
 
-  async #followOne({ error }: Stop, useless: ReadonlySet<Advice>): Promise<Advice> {
+  async #followOne({ steps }: Stop, useless: ReadonlySet<Advice>): Promise<Advice> {
     let isUnderstood = false;
     for (const advice of this.advice) {
-      const [said, ...groups] = advice.says.exec(error) ?? [];
-      isUnderstood ||= said !== undefined;
-      if (said === undefined || useless.has(advice)) continue;
-      const line = this.#transcript.push(`The user follows: ${said.slice(-160)}`) - 1;
-      if (await advice.follow(this, ...groups.map((group: string | undefined) => group ?? ""))) return advice;
-      this.#transcript.splice(line, 1);
+      const offers = steps.flatMap((step) =>
+        actionsIn([step], advice.kind).map((action) => ({ ...step, action })),
+      );
+      for (const { text, action } of offers) {
+        isUnderstood = true;
+        if (useless.has(advice)) break;
+        const line = this.#transcript.push(`The user follows: ${text}`) - 1;
+        if (await advice.follow(this, action)) return advice;
+        this.#transcript.splice(line, 1);
+      }
     }
-    if (!isUnderstood) throw new Impasse("unknown advice", "No entry of stops/advice.ts matches the error.");
+    if (!isUnderstood)
+      throw new Impasse("unknown advice", "The error has no action that stops/advice.ts knows.");
     throw new Impasse("dead end", "The rest of the advice does not apply, or has been followed already.");
   }
 

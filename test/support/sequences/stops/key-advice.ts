@@ -2,7 +2,8 @@
 import type { FakeApplication } from "../holders/fake-application";
 import { placesOf } from "../model/program";
 import { isAccountOf, listedAccounts, partsOf } from "../model/world";
-import type { Advice, Follower } from "./follower";
+import { type Advice, type Follower, on } from "./follower";
+import { accessIn } from "./subjects";
 
 /** Long enough for Reloader to notice a change, and for the rollout that follows. */
 const rolloutMilliseconds = 5 * 60_000;
@@ -29,109 +30,83 @@ function restart(application: FakeApplication): void {
 }
 
 export const keyAdvice: readonly Advice[] = [
-  {
-    says: /The Pods of (.*?) use a former Secret, so first make sure that their Pod template names Secret ([\w-]+)\/([\w-]+)/,
-    follow: (user, workloads, namespace, name) =>
-      changeWorkloads(user, (application) => {
-        repair(application);
-        // Pulumi writes the template of an annotated application.
-        if (application.kind === "annotated" || !workloads.includes(`/${application.name}`)) return;
-        // A workload cannot change its namespace, so the user deletes it to deploy it beside the Secret.
-        if (workloads.includes(` ${namespace}/${application.name}`))
-          application.apply([{ secretRef: { name } }], {});
-        else application.delete();
-      }),
-  },
-  {
-    says: /Fix their rollout or let it finish|Fix the workload, then run/,
-    follow: (user) => changeWorkloads(user, repair),
-  },
-  { says: /Restart them to give them the new key/, follow: (user) => changeWorkloads(user, restart) },
-  {
-    says: /did not become available after their restart: .*\. Fix them/,
-    follow: (user) => changeWorkloads(user, repair),
-  },
-  { says: /Restart them or let them finish/, follow: (user) => changeWorkloads(user, restart) },
-  {
-    says: /copy the data of Secret ([\w-]+)\/([\w-]+)(-before-adoption) into it, restart them and repeat/,
-    async follow(user, namespace, name, suffix) {
-      const { checker } = user.session;
-      const backup = checker.observation.secrets.get(`${namespace}/${name}${suffix}`);
-      if (backup === undefined) return false;
-      await checker.cluster?.editSecret(namespace, name, backup);
-      await user.session.administered();
-      return changeWorkloads(user, restart);
-    },
-  },
-  {
-    says: /Access (\S+) was not granted.* Instead of --replace, change rotation\.trigger/,
-    follow: (user, name) =>
+  on("useSecret", (user, { workloads, namespace, name }) =>
+    changeWorkloads(user, (application) => {
+      repair(application);
+      // Pulumi writes the template of an annotated application.
+      const workload = workloads.find((each) => each.endsWith(`/${application.name}`));
+      if (application.kind === "annotated" || workload === undefined) return;
+      // A workload cannot change its namespace, so the user deletes it to deploy it beside the Secret.
+      if (workload.endsWith(` ${namespace}/${application.name}`))
+        application.apply([{ secretRef: { name } }], {});
+      else application.delete();
+    }),
+  ),
+  on("restartWorkloads", (user) => changeWorkloads(user, restart)),
+  on("fixWorkloads", (user) => changeWorkloads(user, repair)),
+  on("restoreSecret", async (user, { namespace, name, backup: backupName }) => {
+    const { checker } = user.session;
+    const backup = checker.observation.secrets.get(`${namespace}/${backupName}`);
+    if (backup === undefined) return false;
+    await checker.cluster?.editSecret(namespace, name, backup);
+    await user.session.administered();
+    return changeWorkloads(user, restart);
+  }),
+  on(
+    "rotate",
+    (user) =>
       user.stop.run.command.replace !== undefined &&
       user.changePlan((program) => {
-        for (const [, access] of placesOf(program)) if (access.name === name) access.rotations += 1;
+        const access = accessIn(user.stop, program);
+        if (access !== undefined) access.rotations += 1;
       }),
-  },
-  {
-    says: /Correct existingAccount and run pulumi up/,
-    follow: (user) =>
+  ),
+  on(
+    "correct",
+    (user, { input }) =>
+      input === "existingAccount" &&
       user.changePlan((program) => {
         for (const [, access] of placesOf(program))
           access.pastedKey &&= { ...access.pastedKey, given: access.pastedKey.meant };
       }),
-  },
-  {
-    says: /If the state is older than Secret \S+, import the newer one/,
-    follow: ({ session }) => session.importNewerState(),
-  },
-  {
-    says: /with PULUMI_COSI_POD_WAIT_SECONDS=0, then restart the workloads/,
-    follow(user) {
-      user.options = { ignoresPods: true };
-      return true;
-    },
-  },
-  {
-    says: /Run `pulumi up --refresh` to issue new credentials/,
-    follow(user) {
-      user.options = { command: "up", refresh: true };
-      return true;
-    },
-  },
-  {
-    says: /first apply that with `pulumi up`, without --target/,
-    async follow(user) {
-      await user.update();
-      return true;
-    },
-  },
-  {
-    says: /The state lacks the credentials of account (\S+), .* delete the account in the store and run pulumi up/,
-    async follow({ session }, name) {
-      const { checker } = session;
-      const found = [...checker.observation.accounts].map(partsOf).filter(([, account]) => account === name);
-      for (const [store, account] of found) {
-        // On MinIO, an account is a user and a policy.
-        const { minioAccounts } = checker.stores[store];
-        await (minioAccounts?.erase(account) ?? checker.stores[store].deleteAccount(account));
-      }
-      await session.administered();
-      return found.length > 0;
-    },
-  },
-  {
-    says: /Access (\S+) may have valid credentials.* delete the account in the store and run pulumi state delete/,
-    async follow({ session }, name) {
-      const { checker, model } = session;
-      const entry = model.state.find(
-        ({ urn, outputs }) => urn.includes(":BucketAccess::") && outputs["name"] === name,
-      );
-      if (entry === undefined) return false;
-      for (const [store, account] of [...checker.observation.accounts].map(partsOf)) {
-        if (isAccountOf(account, name) && !listedAccounts(model.state).includes(account))
-          await checker.stores[store].deleteAccount(account);
-      }
-      await session.administered();
-      return session.deleteFromState(entry.urn, name);
-    },
-  },
+  ),
+  on("importNewerState", ({ session }) => session.importNewerState()),
+  on("repeatWith", (user, { variable }) => {
+    if (variable !== "PULUMI_COSI_POD_WAIT_SECONDS") return false;
+    user.options = { ignoresPods: true };
+    return true;
+  }),
+  on("refresh", (user) => {
+    user.options = { command: "up", refresh: true };
+    return true;
+  }),
+  on("updateAll", async (user) => {
+    await user.update();
+    return true;
+  }),
+  on("deleteAccount", async ({ session }, { accountId: name }) => {
+    const { checker } = session;
+    const found = [...checker.observation.accounts].map(partsOf).filter(([, account]) => account === name);
+    for (const [store, account] of found) {
+      // On MinIO, an account is a user and a policy.
+      const { minioAccounts } = checker.stores[store];
+      await (minioAccounts?.erase(account) ?? checker.stores[store].deleteAccount(account));
+    }
+    await session.administered();
+    return found.length > 0;
+  }),
+  on("forget", async ({ session }, { of, name }) => {
+    if (of !== "access" || name === undefined) return false;
+    const { checker, model } = session;
+    const entry = model.state.find(
+      ({ urn, outputs }) => urn.includes(":BucketAccess::") && outputs["name"] === name,
+    );
+    if (entry === undefined) return false;
+    for (const [store, account] of [...checker.observation.accounts].map(partsOf)) {
+      if (isAccountOf(account, name) && !listedAccounts(model.state).includes(account))
+        await checker.stores[store].deleteAccount(account);
+    }
+    await session.administered();
+    return session.deleteFromState(entry.urn, name);
+  }),
 ];

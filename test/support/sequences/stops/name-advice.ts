@@ -1,6 +1,6 @@
 // Advice about the names and aliases of resources and Kubernetes objects.
 import { apiVersion } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { leaveDataCommand } from "../../leave-data";
+import type { FormerName } from "../../../../provider/util/alias-option";
 import {
   accessesOf,
   bucketIn,
@@ -11,7 +11,7 @@ import {
   type Named,
   type Program,
 } from "../model/program";
-import type { Advice, Follower } from "./follower";
+import { type Advice, type Follower, on } from "./follower";
 import { accessIn, nameInUrn, resourceNamed, subjectsOf } from "./subjects";
 
 const kubectlCommand =
@@ -26,13 +26,11 @@ function changeNamed(program: Program, name: string, change: (resource: Named) =
     if (each.name === name) Object.assign(each, structuredClone(changes));
 }
 
-/** Adds the alias as the message prints it. It inherits what it leaves out from the resource. */
-function addAlias({ session }: Follower, name: string, alias: string): boolean {
-  const [, formerUrn] = /"(urn:[^"]+)"/.exec(alias) ?? [];
-  const [, formerName = logicalName(name)] = /name: "([^"]+)"/.exec(alias) ?? [];
-  const hasParent = alias.includes("parent: ") ? !alias.includes("rootStackResource") : name.includes("/");
-  const former =
-    formerUrn === undefined ? `${hasParent ? "parent/" : ""}${formerName}` : nameInUrn(formerUrn);
+/** Adds the alias that the message prints: a URN, or the parts in which the former name differs from the resource's. */
+function addAlias({ session }: Follower, name: string, alias: FormerName | string): boolean {
+  const nameOf = ({ name: former = logicalName(name), parent }: FormerName) =>
+    `${(parent === undefined ? name.includes("/") : parent !== null) ? "parent/" : ""}${former}`;
+  const former = typeof alias === "string" ? nameInUrn(alias) : nameOf(alias);
   return session.edit((program) => {
     changeNamed(program, name, ({ aliases }) => ({ aliases: [...new Set([...aliases, former])] }));
   });
@@ -42,7 +40,7 @@ function addAlias({ session }: Follower, name: string, alias: string): boolean {
  * The model names a resource's Kubernetes objects after its first alias. The advice does not change those names, so the
  * present name has to come before the advised alias.
  */
-function addLaterAlias(user: Follower, name: string, alias: string): boolean {
+function addLaterAlias(user: Follower, name: string, alias: FormerName | string): boolean {
   user.session.edit((program) => {
     changeNamed(program, name, ({ aliases }) => ({ aliases: aliases.length > 0 ? aliases : [name] }));
   });
@@ -57,109 +55,89 @@ function renameWithoutAlias(program: Program, resource: Named | undefined): void
 }
 
 export const nameAdvice: readonly Advice[] = [
-  {
-    says: /To revert the rename, add aliases: (\[.*?\]) to "([^"]+)"/,
-    follow: (user, alias, urn) => addLaterAlias(user, nameInUrn(urn), alias),
-  },
-  {
-    says: /belongs to the resource "([^"]+)".* If you renamed it to "([^"]+)", add aliases: (\[.*?\])/,
-    follow(user, formerUrn, urn, alias) {
-      const { program, inForce } = user.session.model;
-      const slotOf = ({ buckets }: Program, name: string) =>
-        buckets.find((bucket) => [bucket, ...accessesOf(bucket)].some((each) => each.name === name))?.slot;
-      const slot = slotOf(program, nameInUrn(urn));
-      const isRenamed = inForce.some((earlier) => slotOf(earlier, nameInUrn(formerUrn)) === slot);
-      return isRenamed && addAlias(user, nameInUrn(urn), alias);
-    },
-  },
-  {
-    says: /alias of "([^"]+)".* rename the resource to "([^"]+)", remove its aliases/,
-    follow: (user, from, to) =>
-      user.changePlan((program) => {
-        changeNamed(program, nameInUrn(from), () => ({ name: nameInUrn(to), aliases: [] }));
-      }),
-  },
-  { says: leaveDataCommand, follow: ({ session, stop }) => session.leaveData(stop.error) },
-  {
-    says: /no longer declares \w+ ([\w-]+).* If you renamed or moved the resource, add aliases: (\[.*?\]) to \w+ ([\w-]+)\./,
-    follow(user, former, alias, name) {
-      const { program, inForce } = user.session.model;
-      const bucket = program.buckets.find((each) => logicalName(each.name) === name);
-      const isRenamed = inForce.some(
-        (earlier) => logicalName(bucketIn(earlier, bucket?.slot)?.name ?? "") === former,
-      );
-      return bucket !== undefined && isRenamed && addLaterAlias(user, bucket.name, alias);
-    },
-  },
-  {
-    says: /To start empty, first apply the policy Retain or protectData: false to \w+ ([\w-]+), in a separate update/,
-    async follow(user, name) {
-      const { program: wanted, inForce } = user.session.model;
-      const isOld = (bucket: Named) =>
-        logicalName(bucket.name) === name && !wanted.buckets.some((later) => continues(later, bucket));
-      const earlier = inForce.findLast(({ buckets }) => buckets.some(isOld));
-      if (earlier === undefined) return false;
-      const first = withReverseAliases(earlier, [...inForce, wanted]);
-      for (const bucket of first.buckets.filter(isOld)) bucket.protectData = false;
-      await user.update({ ...first, renames: wanted.renames });
-      user.session.model.program = withReverseAliases(wanted, [first]);
-      return true;
-    },
-  },
-  {
-    says: /\[NameRequired\] [^"]*"([^"]+)".*? set (\w+Name: "[^.]*)\./,
-    follow: ({ session }, name, inputs) =>
-      session.edit(({ buckets }) => {
-        const [, bucketName] = /bucketName: "([^"]+)"/.exec(inputs) ?? [];
-        const [, secretName] = /secretName: "([^"]+)"/.exec(inputs) ?? [];
-        // The error gives either the logical name or the URN.
-        const isNamed = (each: Named) => logicalName(each.name) === logicalName(nameInUrn(name));
-        Object.assign(buckets.find(isNamed) ?? {}, bucketName && { bucket: bucketName });
-        Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, secretName && { secretName });
-      }),
-  },
-  {
-    says: /\[NameRequired\] [^"]*"([^"]+)".* set name: "([^"]+)"/,
-    follow: ({ session }, name, bucket) =>
-      session.edit(({ buckets }) => {
-        Object.assign(buckets.find((each) => logicalName(each.name) === name) ?? {}, { bucket });
-      }),
-  },
-  {
-    says: /adopt all of its objects with the module's install\(\{ stackId: "([^"]+)" \}\)/,
-    follow: ({ session }, stackId) =>
+  on("revertRename", (user, { urn, alias }) => addLaterAlias(user, nameInUrn(urn), alias)),
+  on("addAlias", (user, { urn, former, alias }) => {
+    if (user.stop.code !== "ForeignObject") return false;
+    const { program, inForce } = user.session.model;
+    const slotOf = ({ buckets }: Program, name: string) =>
+      buckets.find((bucket) => [bucket, ...accessesOf(bucket)].some((each) => each.name === name))?.slot;
+    const slot = slotOf(program, nameInUrn(urn));
+    const isRenamed = inForce.some((earlier) => slotOf(earlier, nameInUrn(former)) === slot);
+    return isRenamed && addAlias(user, nameInUrn(urn), alias);
+  }),
+  on("rename", (user, { urn, to }) =>
+    user.changePlan((program) => {
+      changeNamed(program, nameInUrn(urn), () => ({ name: nameInUrn(to), aliases: [] }));
+    }),
+  ),
+  on("leaveData", ({ session }, move) => session.leaveData(move)),
+  on("addAlias", (user, { urn, former, alias }) => {
+    if (!(user.stop.code !== "ForeignObject")) return false;
+    const { program, inForce } = user.session.model;
+    const bucket = program.buckets.find((each) => logicalName(each.name) === logicalName(nameInUrn(urn)));
+    const isRenamed = inForce.some(
+      (earlier) =>
+        logicalName(bucketIn(earlier, bucket?.slot)?.name ?? "") === logicalName(nameInUrn(former)),
+    );
+    return bucket !== undefined && isRenamed && addLaterAlias(user, bucket.name, alias);
+  }),
+  on("unprotectFirst", async (user, { urn }) => {
+    const { program: wanted, inForce } = user.session.model;
+    const isOld = (bucket: Named) =>
+      logicalName(bucket.name) === logicalName(nameInUrn(urn)) &&
+      !wanted.buckets.some((later) => continues(later, bucket));
+    const earlier = inForce.findLast(({ buckets }) => buckets.some(isOld));
+    if (earlier === undefined) return false;
+    const first = withReverseAliases(earlier, [...inForce, wanted]);
+    for (const bucket of first.buckets.filter(isOld)) bucket.protectData = false;
+    await user.update({ ...first, renames: wanted.renames });
+    user.session.model.program = withReverseAliases(wanted, [first]);
+    return true;
+  }),
+  on("restoreNames", ({ session }, { resource, bucket, secret: secretName }) =>
+    session.edit(({ buckets }) => {
+      const isNamed = (each: Named) => logicalName(each.name) === resource;
+      Object.assign(buckets.find(isNamed) ?? {}, bucket && { bucket });
+      Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, secretName && { secretName });
+    }),
+  ),
+  on(
+    "set",
+    ({ session }, { input, value }) =>
+      input === "stackId" &&
       hasClaims(session.program) &&
       session.edit((program) => {
-        program.stackId = stackId;
+        program.stackId = String(value);
       }),
-  },
-  {
-    says: /by the access .*Give one of them another name/,
-    follow: (user) =>
+  ),
+  on(
+    "chooseName",
+    (user, { of }) =>
+      of === "access" &&
       user.changePlan((program) => {
         renameWithoutAlias(program, accessIn(user.stop, program));
       }),
-  },
-  {
-    says: /\] BucketClaim .*[cC]hoose another name/,
-    follow: (user) =>
+  ),
+  on(
+    "chooseName",
+    (user, { of }) =>
+      of === "BucketClaim" &&
       user.changePlan((program) => {
         renameWithoutAlias(program, subjectsOf(user, program)[0]);
       }),
-  },
-  {
-    says: /Secret ([\w-]+)\/([\w-]+) exists and does not belong to .* or (remove its finalizers .* and )?delete it first/,
-    async follow({ session }, namespace, name, removesFinalizers) {
-      const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
-      const { cluster } = session.checker;
-      if (removesFinalizers) await cluster?.request("PATCH", path, { metadata: { finalizers: null } });
-      await cluster?.request("DELETE", path);
-      return session.administered();
-    },
-  },
-  {
-    says: /Secret [\w-]+\/([\w-]+) .*[sS]et another secretName/,
-    follow: (user, name) =>
+  ),
+  on("deleteObject", async ({ session }, { kind, namespace = "", name }) => {
+    if (kind !== "Secret") return false;
+    const path = `/api/v1/namespaces/${namespace}/secrets/${name}`;
+    const { cluster } = session.checker;
+    await cluster?.request("PATCH", path, { metadata: { finalizers: null } });
+    await cluster?.request("DELETE", path);
+    return session.administered();
+  }),
+  on(
+    "chooseName",
+    (user, { of, name = "" }) =>
+      of === "Secret" &&
       user.changePlan((program) => {
         const access =
           [program.database, program.reader].find(
@@ -167,20 +145,17 @@ export const nameAdvice: readonly Advice[] = [
           ) ?? program.buckets.flatMap(accessesOf).find((each) => secretNames(program, each).includes(name));
         Object.assign(access ?? {}, { secretName: `advised-${name}`, adoptedSecret: undefined });
       }),
-  },
-  {
-    says: /run: (kubectl .*)/,
-    async follow({ session }, commands) {
-      for (const command of commands.split(" && ")) {
-        const [, verb, namespace, plural = "", name = "", patch] = kubectlCommand.exec(command) ?? [];
-        if (verb === undefined) throw new Error(`The model cannot run: ${command}`);
-        const path = `/apis/${apiVersion}${namespace ? `/namespaces/${namespace}` : ""}/${plural}/${name}`;
-        const body = JSON.parse(patch ?? "{}") as object;
-        await session.checker.cluster?.request(verb === "patch" ? "PATCH" : "DELETE", path, body);
-      }
-      return session.administered();
-    },
-  },
+  ),
+  on("kubectl", async ({ session }, { command: commands }) => {
+    for (const command of commands.split(" && ")) {
+      const [, verb, namespace, plural = "", name = "", patch] = kubectlCommand.exec(command) ?? [];
+      if (verb === undefined) throw new Error(`The model cannot run: ${command}`);
+      const path = `/apis/${apiVersion}${namespace ? `/namespaces/${namespace}` : ""}/${plural}/${name}`;
+      const body = JSON.parse(patch ?? "{}") as object;
+      await session.checker.cluster?.request(verb === "patch" ? "PATCH" : "DELETE", path, body);
+    }
+    return session.administered();
+  }),
 ];
 
 function secretNames(
