@@ -24,6 +24,10 @@ const checkLog = step("Check the driver's log.", { do: "readLog" });
 const retry = repeat("Fix the reported problem, then retry.");
 const checkStore = step("Check that the store is running and reachable.", { do: "checkStore" });
 const checkDriver = step("Check that the driver is running and can reach its store.", { do: "checkStore" });
+const toReplaceAccount = step(
+  "Run `pulumi up --refresh`, which grants the access again if its account was deleted.",
+  { do: "refresh" },
+);
 const chooseName = { do: "chooseName", of: "bucket" } as const;
 /** These requests come from the state or have no arguments, so the user cannot correct them. */
 const storedRequestHints = {
@@ -185,6 +189,7 @@ export function withAdvice(
   details: Pick<DriverCallErrorDetails, "code" | "reason" | "report" | "terms" | "verb" | "advice" | "hint">,
 ): Message {
   const { code, report, terms, verb, advice, hint } = details;
+  if (report?.reason === "AccountMissing") return [`${report.cause}.`, toReplaceAccount];
   const general = hint ?? defaultHint(code, terms, verb, advice);
   if (report?.advice === undefined) return [`${causeOf(details)}.`, general];
   const actions = (report.reason && actionsOf[report.reason]) ?? [];

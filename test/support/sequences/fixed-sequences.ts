@@ -715,6 +715,12 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a bucket=photos delete=emptying; staging share slot=c of=a; staging up
     production adopt slot=b setting=deny-delete bucket=photos unprotected; production up
     staging set slot=c setting=public-read; staging up`,
+  "another bucket for an account that was deleted in the store": `minio minio
+    staging add slot=a; staging add slot=b access=rw; staging use-role slot=b name=web; staging up-once
+    staging admin-revoke slot=b; staging also-read slot=b of=a; staging up-twice`,
+  "the import of an older secret, in the update that moves to an adopted Secret": `minio minio
+    staging add slot=a app delete=emptying; staging up-once; staging remove slot=a; staging up-in-outage at=2 then=revert
+    staging start-pods of=a kind=slow-reloader; staging toggle-adopted-secret slot=a; staging import-state age=1`,
 };
 
 /**
@@ -762,4 +768,5 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   ],
   "the same destroy and revert, while Pods hold the key": ["GrantUnconfirmed", "OldKeyHeld"],
   "a new claim that adopts the objects of one that an imported state lacks": ["ForeignObject"],
+  "the import of an older secret, in the update that moves to an adopted Secret": ["OldKeyHeld"],
 };

@@ -1,4 +1,5 @@
 // What the replacement of an access needs to know about its old and its new account.
+import type { FindPeriod } from "../../../keys/facts";
 import { step } from "../../../util/errors";
 import { credentialDetector, keyIn, loginOf, isSameLogin } from "../credentials/login";
 import { adopted } from "../adopting/existing-account";
@@ -154,7 +155,8 @@ export async function guardReissue(
   const isRejected = olds?.keyRejected === true;
   if (listsNewerKey(previous) && (olds === undefined || isRejected)) return;
   const grant = { name: account.name, previous, isRejected };
-  await permitReissue(ctx, account, (secret, live) => Promise.resolve(periodOfLaterKey(grant, secret, live)));
+  const findPeriod: FindPeriod = (secret, live) => Promise.resolve(periodOfLaterKey(grant, secret, live));
+  await permitReissue(ctx, account, findPeriod, previous);
 }
 
 /**
@@ -170,7 +172,8 @@ export async function guardNewSecret(
 ): Promise<void> {
   if (!listsNewerKey(accountOf(ctx, olds))) return guardReissue(ctx, inputs, olds);
   // The store has both a later account and a later secret of this one. No Pod shows which of the two it has read.
-  await permitReissue(ctx, accountOf(ctx, inputs), (secret) => Promise.resolve(periodOfHiddenKey(secret)));
+  const findPeriod: FindPeriod = (secret) => Promise.resolve(periodOfHiddenKey(secret));
+  await permitReissue(ctx, accountOf(ctx, inputs), findPeriod, accountOf(ctx, olds));
 }
 
 function listsNewerKey({ waitingKeys }: Pick<Account, "waitingKeys">): boolean {

@@ -41,9 +41,10 @@ export function warnOfClassDrift(
     return;
   // The program has only a stored copy of a class that it names, and the grant has seen a newer version.
   if (olds.__hasNewerTerms === true && options.__liveClass !== undefined) return;
+  // After a rename with an alias, the checked inputs keep the former name, which another access may have by now.
   const access = isRecord(olds.objects)
     ? `${olds.objects.access.namespace}/${olds.objects.access.name}`
-    : checked.logicalName;
+    : program.logicalName;
   const when = whenApplied(olds, checked);
   warnIfAccessDiffers(ctx, { access, className, when }, select(olds, classInputs), declaredTerms(program));
 }

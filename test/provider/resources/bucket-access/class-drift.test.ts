@@ -58,6 +58,13 @@ describe("an access that differs from its class", () => {
     });
   }
 
+  it("has its present name after a rename with an alias", async () => {
+    assert.match(
+      await warnings(bucketAccessProvider, access, { ...edited, logicalName: "renamed" }),
+      /access renamed: differs/,
+    );
+  });
+
   it("is judged by the values of its last grant, and not by the older copy in its inputs", async () => {
     assert.equal(await warnings(bucketAccessProvider, access, edited, edited), "");
     assert.match(await warnings(bucketAccessProvider, access, {}, edited), /class keys in parameters/);

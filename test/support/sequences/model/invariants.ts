@@ -408,7 +408,7 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
     accessesOf(bucket)
       .filter((access) => continues(access, { name, aliases: [] }))
       .flatMap(({ hasClass, alsoReads, ...terms }) => {
-        const isWarned = !isFullUpdate(run) || warnsOfClass(run, terms, key);
+        const isWarned = !isFullUpdate(run) || warnsOfClass(run, terms);
         // The key in `existingAccount` keeps the rights with which it was granted.
         const isKept = terms.pastedKey !== undefined || ((hasClass || bucket.isClaim) && isWarned);
         const possible = isKept ? [...key.grantedAs, terms] : [terms];
@@ -430,20 +430,11 @@ function declaredRights(run: Run, declared: Program, { access: name, key }: KeyL
   );
 }
 
-/**
- * True if the run warns that this access differs from its class. That warning has no code, and names the access as it
- * was called when its key was granted.
- */
-function warnsOfClass(
-  { result }: Run,
-  { name, aliases }: Named,
-  { accessKeyId }: KeyLocation["key"],
-): boolean {
-  const warnings = result.output.matchAll(/warning: access (?:\S+\/)?(\S+): differs from its class /g);
-  return [...warnings].some(
-    ([, access]) =>
-      [name, ...aliases].some((each) => logicalName(each) === access) ||
-      accessKeyId.startsWith(`cosi-${access}-`),
+/** True if the run warns that this access differs from its class. A claim's access goes by the name of its object. */
+function warnsOfClass({ result }: Run, { name, aliases }: Named): boolean {
+  const warnings = result.output.matchAll(/warning: access (\S+\/)?(\S+): differs from its class /g);
+  return [...warnings].some(([, namespace, access]) =>
+    [name, ...(namespace === undefined ? [] : aliases)].some((each) => logicalName(each) === access),
   );
 }
 

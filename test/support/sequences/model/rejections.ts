@@ -19,7 +19,15 @@ import { mayLeaveData } from "./left-data";
 import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
-import { addressOf, declarationsFor, partsOf, programsOf, type Address, type Run } from "./world";
+import {
+  addressOf,
+  declarationsFor,
+  partsOf,
+  programsOf,
+  type Address,
+  type Run,
+  listedAccounts,
+} from "./world";
 
 interface Declared {
   readonly bucket: BucketSpec;
@@ -125,6 +133,14 @@ const reasons: Readonly<Record<string, Reason>> = {
     error: /\[WrongStore\]/,
     applies: ({ command, stack }) =>
       command.runProgram === true && stack.inForce.some(({ store }) => store !== stack.program.store),
+  },
+
+  "the administrator has deleted a role that gets another bucket": {
+    error: /\[DriverCallFailed\] .*\n *UpdateBucketAccess: NOT_FOUND/,
+    applies: ({ stack, before }) => {
+      const existing = [...before.accounts].map((address) => partsOf(address)[1]);
+      return listedAccounts(stack.state).some((account) => !existing.includes(account));
+    },
   },
 
   "a bucket is missing": {
