@@ -9,7 +9,8 @@ import {
 } from "./release/recipes";
 import type { Tool, InstallLocation } from "./tool";
 
-const PULUMI = "3.281.0";
+/** 3.279.0 to 3.281.0 reject a saved plan in which an unknown input becomes a secret. */
+const PULUMI = "3.278.0";
 const KUBERNETES = "1.37.2";
 
 /** `pulumi import --file`, which takes a dynamic resource's recorded inputs, came with 3.254.0. */
