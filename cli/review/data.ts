@@ -25,7 +25,7 @@ export function dataFindings(steps: readonly PlannedStep[]): Finding[] {
       const { before } = step;
       if (before === undefined) return [];
       const option = retainingOption(before, deleted);
-      if (isData(step)) return dataFinding(step, before, option, hasNewOwner, isLeftByAdopter(step));
+      if (isData(step)) return dataFinding(step, before, option, hasNewOwner, isLeftByAdopter(step, before));
       return isAccess(step) && option === undefined ? sharedBucketFinding(step, before) : [];
     });
 }

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import { findLeftByAdopters } from "../../../cli/review/former-adopters";
+import { readPreview } from "../../../cli/review/preview";
 import { findingsOf, languages, step, unknownText, withStates } from "./steps";
 
 for (const [kind, existing, id] of [
@@ -60,6 +62,8 @@ for (const [kind, existing, id] of [
         successor("same", { id: "films" }),
         successor("delete", {}),
         successor("refresh", {}),
+        step("create", type, "app", undefined, { [existing]: "videos" }),
+        step("replace", `${type}Access`, "app", { adopted: true }, {}, hasPhotos),
       ];
       for (const other of others) assert.equal(categories(owner, other), "data-loss", JSON.stringify(other));
     });
@@ -68,7 +72,15 @@ for (const [kind, existing, id] of [
       const leftOver = withStates(removal("delete-replaced"), { before: { delete: true } });
       for (const other of [removal("replace"), removal("delete-replaced"), leftOver])
         assert.equal(categories(other, moved), "data-loss");
-      assert.equal(categories(removal("delete-replaced"), adopter("replace", "photos")), "data-loss");
+      const createdFirst = { ...removal("replace"), op: "create-replacement" };
+      assert.equal(categories(createdFirst, removal("replace"), moved), "data-loss");
+    });
+
+    it("does not count a replacement that adopts the same data again", () => {
+      const steps = readPreview(JSON.stringify({ steps: [owner, adopter("replace", "photos")] }), "a test");
+      const [removed] = steps;
+      assert.ok(removed?.before);
+      assert.equal(findLeftByAdopters(steps)(removed, removed.before), false);
     });
   });
 }
