@@ -1,3 +1,4 @@
+import type * as pulumi from "@pulumi/pulumi";
 import { accessModes, type AccessMode } from "../../provider/contracts/contract";
 import {
   deletePrefixesConflict,
@@ -10,6 +11,7 @@ import {
 import type { BucketAccessArgs } from "../../provider/resources/bucket-access/bucket-access";
 import { select } from "../../provider/util/select";
 import { withoutNulls } from "../../provider/util/values";
+import { limitedMode } from "../claimed/additional-claims";
 import { oneOf, ProblemError, validateInput } from "../kubernetes/validation";
 import type { AppScope } from "./scope";
 import type { GrantArgs } from "./storage";
@@ -21,19 +23,36 @@ interface Rights extends Partial<Record<RightsParameter, unknown>> {
   readonly accessParameters?: Parameters;
 }
 
+/** The parameters of a claim's class, which set the rights of the claim's own key. */
+export type ClassParameters = () => pulumi.Output<Parameters>;
+
 /** Converts the typed rights of a key to parameters of its grant. @internal */
 export function accessParameters(
   scope: AppScope,
   args: GrantArgs,
+  classParameters?: ClassParameters,
 ): Pick<BucketAccessArgs, "parameters" | "typedParameters"> {
   const rights = select(args, ["accessMode", ...rightsParameters, "accessParameters"]);
-  if (Object.keys(rights).length === 0) return {};
+  if (Object.keys(rights).length === 0 && classParameters === undefined) return {};
   const typedParameters = rightsParameters.filter((name) => name in rights);
   return {
-    parameters: validateInput<Rights, Parameters>(scope, rights, (known) =>
-      parametersOf(withoutNulls(known)),
+    parameters: validateInput<[Rights, Parameters], Parameters>(
+      scope,
+      [rights, classParameters?.() ?? {}],
+      ([known, ofClass]) => parametersOf(withLimitsOf(ofClass, withoutNulls(known))),
     ),
     ...(typedParameters.length === 0 ? {} : { typedParameters }),
+  };
+}
+
+/** A further key for a claim keeps the limits of the claim's class, unless it sets that right itself. */
+function withLimitsOf(ofClass: Parameters, rights: Rights): Rights {
+  const inherited = (["prefix", "allowDelete"] as const).filter((name) => rights[name] === undefined);
+  const accessMode = limitedMode("accessMode", rights.accessMode, ofClass["accessMode"]);
+  return {
+    ...rights,
+    ...(accessMode && { accessMode }),
+    accessParameters: { ...select(ofClass, inherited), ...rights.accessParameters },
   };
 }
 

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { withoutNulls } from "../../provider/util/values";
 import { guardedArguments } from "../kubernetes/component-resource";
 import { ProblemError, validateNow } from "../kubernetes/validation";
+import { accessedStorage } from "./accessed-bucket";
 import { AppWorkload } from "./app-workload";
 import type { AppBucketAccessArgs } from "./args";
 import { storageOf } from "./driver-storage";
@@ -10,7 +11,8 @@ import { createScope, requireArguments, requireSupported } from "./scope";
 import { standardKeys, workloadSecret } from "./workload-secret";
 
 /**
- * A key for an `AppBucket` or a `cosi.Bucket`, in a Secret of its own with the variables of an `AppBucket`.
+ * A key for an `AppBucket`, a `cosi.Bucket` or an `ObjectBucketClaim`, in a Secret of its own with the variables of an
+ * `AppBucket`.
  *
  * With `additionalBuckets`, the Secret also names each bucket in `BUCKET_NAME_<its name in the program>`.
  *
@@ -31,23 +33,15 @@ export class AppBucketAccess extends AppWorkload {
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppBucketAccess", args);
     const given = withoutNulls(args);
-    const storage = storageOf(given.bucket);
-    const ofBucket = "scope" in given.bucket ? given.bucket.scope : undefined;
+    const { storage, owner } = validateNow(named, () => accessedStorage(given.bucket));
     const variables = validateNow(named, () => {
-      if (ofBucket === undefined && given.namespace === undefined)
+      if (owner === undefined && given.namespace === undefined)
         throw new ProblemError("namespace is missing. A cosi.Bucket has none, so set that of the workload.");
-      if (ofBucket !== undefined && storage.source === "storageClassName") {
-        throw new ProblemError(
-          `bucket ${ofBucket.logicalName} uses storageClassName, and the operator issues one key per claim. Use the ` +
-            "bucket's own Secret, or give the bucket driver or bucketClassName.",
-          "UnsupportedBySource",
-        );
-      }
       requireSupported(storage.source, given);
       return bucketVariables(given);
     });
-    const inherited = ofBucket && { cluster: ofBucket.cluster, isRequired: storage.source !== "driver" };
-    const place = { namespace: given.namespace ?? ofBucket?.namespace, cluster: given, inherited };
+    const inherited = owner && { cluster: owner.cluster, isRequired: storage.source !== "driver" };
+    const place = { namespace: given.namespace ?? owner?.namespace, cluster: given, inherited };
     const scope = createScope(named, place, opts);
     const declareSecret = workloadSecret(scope, given, variables);
     // A preview shows this name until the key is known.
@@ -87,6 +81,11 @@ function bucketVariables({ bucket, additionalBuckets = [], ...args }: AppBucketA
 }
 
 function defaultVariable(bucket: AppBucketAccessArgs["bucket"]): string | undefined {
-  const name = "scope" in bucket ? bucket.scope.logicalName : bucket.declaredName();
+  const name =
+    "classParameters" in bucket
+      ? bucket.place().logicalName
+      : "scope" in bucket
+        ? bucket.scope.logicalName
+        : bucket.declaredName();
   return name === undefined ? undefined : `BUCKET_NAME_${name.replace(/\W/g, "_").toUpperCase()}`;
 }

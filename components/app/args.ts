@@ -12,6 +12,7 @@ import type { OrNone } from "../../provider/util/suggested";
 import type { ClusterArgs } from "../kubernetes/installation";
 import type { SecretContentArgs } from "../secrets/secret-content";
 import type { StoreBucketNameArgs } from "../secrets/store-bucket-name";
+import type { ObjectBucketClaim } from "../objectbucket/object-bucket-claim";
 import type { AppBucket } from "./app-bucket";
 
 /** The key and the Secret of one workload. */
@@ -236,10 +237,12 @@ export interface AdditionalAppBucket {
 /** Arguments of {@link AppBucketAccess}. Without a provider, `kubeconfig` and `context`, it uses the cluster of the bucket. */
 export interface AppBucketAccessArgs extends AppAccessArgs, StoreBucketNameArgs {
   /**
-   * The bucket that `BUCKET_NAME` names: an `AppBucket` with `driver` or `bucketClassName`, or a `cosi.Bucket`, which
-   * has no key of its own. In other languages, pass a Bucket's output `reference`.
+   * The bucket that `BUCKET_NAME` names: an `AppBucket` with `driver` or `bucketClassName`, a `cosi.Bucket`, which has
+   * no key of its own, or an `ObjectBucketClaim` in direct mode. In other languages, pass a Bucket's output `reference`.
+   *
+   * A claim's class provides the defaults of `accessMode`, `prefix` and `allowDelete`. The mode cannot exceed the class's.
    */
-  bucket: AppBucket | Bucket;
+  bucket: AppBucket | Bucket | ObjectBucketClaim;
   /**
    * Namespace of the workload. Required with a `cosi.Bucket`. With `bucketClassName`, it must be the bucket's.
    *

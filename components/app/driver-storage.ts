@@ -11,7 +11,7 @@ import { direct } from "../kubernetes/public-outputs";
 import { replaceableKey } from "../kubernetes/replaceable";
 import { bothSet, objectNameInput, ProblemError, validateNow } from "../kubernetes/validation";
 import { bucketNameOf, givenBucketName } from "../secrets/store-bucket-name";
-import { accessParameters } from "./access-parameters";
+import { accessParameters, type ClassParameters } from "./access-parameters";
 import type { AppBucket } from "./app-bucket";
 import type { AdditionalAppBucket, AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
@@ -44,7 +44,7 @@ export function driverStorage(scope: AppScope, args: AppBucketArgs, driver: Driv
       ...ignoreChangesFor(scope, sameNames("deletionPolicy", "protectData", "settings")),
     },
   );
-  return bucketStorage(bucket, givenBucketName(scope, args));
+  return bucketStorage(bucket, { givenName: givenBucketName(scope, args) });
 }
 
 /** The storage of a bucket that an access names. */
@@ -52,7 +52,13 @@ export function storageOf(bucket: AppBucket | Bucket): Storage {
   return "storage" in bucket ? bucket.storage : bucketStorage(bucket);
 }
 
-function bucketStorage(bucket: Bucket, givenName?: Storage["givenName"]): Storage {
+/** What the component that declares a bucket adds to each of its keys. */
+interface KeyDefaults extends Pick<Storage, "givenName"> {
+  readonly classParameters?: ClassParameters | undefined;
+}
+
+export function bucketStorage(bucket: Bucket, defaults: KeyDefaults = {}): Storage {
+  const { givenName } = defaults;
   // If the ID is not the requested name, the credentials may report a third one.
   const confirmedName = derive([bucket.bucketId, bucket.id], ([id, name]) => (id === name ? id : null));
   return {
@@ -60,11 +66,12 @@ function bucketStorage(bucket: Bucket, givenName?: Storage["givenName"]): Storag
     bucketName: givenName ?? unknownIfNull(confirmedName),
     givenName,
     bucket,
-    grant: (workload, access) => grant(workload, access, bucket, givenName),
+    grant: (workload, access) => grant(workload, access, bucket, defaults),
   };
 }
 
-function grant(scope: AppScope, args: GrantArgs, bucket: Bucket, givenName: Storage["givenName"]): Grant {
+function grant(scope: AppScope, args: GrantArgs, bucket: Bucket, defaults: KeyDefaults): Grant {
+  const { givenName, classParameters } = defaults;
   validateNow(scope, () => {
     // The rights of an existing key are set in the store, so these would promise what nothing enforces.
     const rights = ["accessMode", "accessParameters", "serviceAccountName", ...rightsParameters] as const;
@@ -82,7 +89,7 @@ function grant(scope: AppScope, args: GrantArgs, bucket: Bucket, givenName: Stor
       originNamespace: scope.namespace,
       workloadSecret: secretLocation(scope, args),
       __secretTarget: secretTarget(scope, args),
-      ...accessParameters(scope, args),
+      ...accessParameters(scope, args, args.existingAccount === undefined ? classParameters : undefined),
       ...(args.serviceAccountName === undefined
         ? {}
         : {

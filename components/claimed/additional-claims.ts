@@ -24,8 +24,8 @@ interface ClaimWithBucket {
   readonly namespace: pulumi.Output<string>;
   /** Absent in controller mode. */
   readonly bucket?: AccessedBucket | undefined;
-  /** The `accessMode` parameter of the claim's class, if that class also governs access. */
-  readonly classAccessMode?: (() => pulumi.Output<string | undefined>) | undefined;
+  /** The parameters of the claim's class, if that class also governs access. */
+  readonly classParameters?: (() => pulumi.Output<Record<string, string>>) | undefined;
 }
 
 /** Validates `additionalBucketClaims` and converts it to the input of the core access. */
@@ -44,7 +44,7 @@ export function additionalBucketsOf(
     }
     const additionalBuckets = claims.map((entry, index) => {
       const path = `additionalBucketClaims[${index}]`;
-      const { bucket, namespace, classAccessMode } = entry.bucketClaim;
+      const { bucket, namespace, classParameters } = entry.bucketClaim;
       if (bucket === undefined) throw new ProblemError(`${path}.bucketClaim must be a claim in direct mode.`);
       // The ID depends on the validation, so that an invalid claim never reaches the driver.
       const valid = validateInput<[string, string], unknown>(scope, [args.namespace, namespace], (both) => {
@@ -55,12 +55,12 @@ export function additionalBucketsOf(
       return {
         bucket: { id, bucketId, bucketInfo, driverResource: () => bucket.driverResource() },
         ...select(entry, ["accessMode"]),
-        ...(classAccessMode && {
+        ...(classParameters && {
           accessMode: optional(
             validateInput<[AccessMode | "" | undefined, string | undefined], AccessMode | "" | undefined>(
               scope,
-              [entry.accessMode, classAccessMode()],
-              (modes) => limitedMode(path, ...modes),
+              [entry.accessMode, classParameters()["accessMode"]],
+              (modes) => limitedMode(`${path}.accessMode`, ...modes),
             ),
           ),
         }),
@@ -70,15 +70,16 @@ export function additionalBucketsOf(
   });
 }
 
-function limitedMode(
-  path: string,
+/** A key cannot exceed the mode of a claim's class. @throws ProblemError */
+export function limitedMode(
+  input: string,
   mode: AccessMode | "" | undefined,
   limit: string | undefined,
 ): AccessMode | "" | undefined {
   if (limit !== "ro" && limit !== "wo") return mode;
   if ((mode ?? limit) === limit) return limit;
   throw new ProblemError(
-    `${path}.accessMode must be "${limit}", because the class of that claim allows no other mode.`,
+    `${input} must be "${limit}", because the class of that claim allows no other mode.`,
   );
 }
 

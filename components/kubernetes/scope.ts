@@ -5,7 +5,7 @@ import { typeOfResource } from "../../provider/pulumi/inputs/value-kinds";
 import { kubernetesProviderOf } from "../../provider/pulumi/provider-cluster";
 import { parentUrn } from "../../provider/pulumi/resource";
 import { select } from "../../provider/util/select";
-import { selectCluster } from "./cluster";
+import { selectCluster, type Cluster } from "./cluster";
 import type { ModeArgs } from "./controller-mode";
 import type { MetadataArgs, ObjectScope } from "./custom-resource";
 import { ignoredArguments } from "./ignored-changes";
@@ -25,11 +25,16 @@ export interface ScopeArgs {
   readonly inheritedMode?: () => Mode | undefined;
 }
 
+/** The scope of a component, with the cluster that its arguments or its provider select. */
+export interface ComponentScope extends ObjectScope {
+  readonly cluster: Cluster;
+}
+
 /** Validates a component's argument names and options, and returns the settings that its objects share. */
 export function componentScope(
   installations: Installations,
   { component, name: logicalName, args, opts, ignorable, inheritedMode }: ScopeArgs,
-): ObjectScope {
+): ComponentScope {
   const [className = ""] = /\w+$/.exec(typeOfResource(component) ?? "") ?? [];
   const problem = namesProblem(installations.described[className], args);
   if (problem !== undefined) throw new InvalidArgumentError(component, logicalName, problem);
@@ -39,7 +44,8 @@ export function componentScope(
   const named = { component, logicalName };
   const provider = kubernetesProviderOf({ parent: component });
   // This can register resources, so it follows the validation.
-  const shared = installations.of(named, selectCluster(named, args), args.mode ?? inheritedMode?.());
+  const cluster = selectCluster(named, args);
+  const shared = installations.of(named, cluster, args.mode ?? inheritedMode?.());
   const isOwn = provider !== undefined && provider !== kubernetesProviderOf(select(opts ?? {}, ["parent"]));
   return {
     component,
@@ -49,6 +55,7 @@ export function componentScope(
     objectName: args.name ?? logicalName,
     hasDefaultName: (args.name ?? undefined) === undefined,
     metadata: select(args, ["labels", "annotations"]),
+    cluster,
     installation: shared,
     provider: isOwn ? userProvider(provider) : shared.provider,
   };

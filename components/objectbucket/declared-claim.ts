@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Claim } from "../../provider/models/objectbucket/claim";
 import type { ClaimId } from "../../provider/models/objectbucket/claim-state";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
-import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
+import type { Bucket } from "../../provider/resources/bucket/bucket";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ClaimOptions } from "./claim-options";
@@ -34,7 +34,7 @@ export interface DeclaredClaim {
 
 /** The result of a grant. */
 export interface Granted {
-  readonly bucket: AccessedBucket;
+  readonly bucket: Bucket;
   /** The resource that issued the credentials. */
   readonly resource: pulumi.Resource;
   readonly accountId: pulumi.Output<string>;
@@ -54,8 +54,8 @@ export interface Granted {
 
 /** The outputs that both modes provide. */
 export interface ClaimOutputs extends Pick<Granted, "accessKeyId" | "secretAccessKey" | "checksum"> {
-  /** The `accessMode` parameter of the class. Absent in controller mode. */
-  readonly classAccessMode?: () => pulumi.Output<string | undefined>;
+  /** Absent in controller mode. */
+  readonly classParameters?: () => pulumi.Output<Record<string, string>>;
   /** Direct mode only. */
   readonly bucket?: Granted["bucket"];
   /** The resources that workloads must wait for. */

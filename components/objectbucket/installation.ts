@@ -2,9 +2,8 @@ import type * as pulumi from "@pulumi/pulumi";
 import type { Mode } from "../../provider/kubernetes/mode";
 import { modelName } from "../../provider/models/objectbucket/kinds";
 import { withIgnored, withOtherNames } from "../../provider/pulumi/inputs/described";
-import type { ObjectScope } from "../kubernetes/custom-resource";
 import { Installations, type DefinitionsArgs, type InstallOptions } from "../kubernetes/installation";
-import { componentScope, type ScopeArgs } from "../kubernetes/scope";
+import { componentScope, type ComponentScope, type ScopeArgs } from "../kubernetes/scope";
 import types from "./argument-types.json";
 
 /** OBC-032: the design document also calls it `retainPolicy`. */
@@ -47,6 +46,6 @@ export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.install(args, { mode: args.mode, model: modelName }, opts);
 }
 
-export function createScope(args: ScopeArgs): ObjectScope {
+export function createScope(args: ScopeArgs): ComponentScope {
   return componentScope(installations, args);
 }

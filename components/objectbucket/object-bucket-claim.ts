@@ -3,7 +3,7 @@ import { readClaimId } from "../../provider/models/objectbucket/claim-state";
 import { brownfieldBucketOf } from "../../provider/models/objectbucket/class-parameters";
 import { decidingText } from "../../provider/pulumi/inputs/limits";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
-import type { AccessedBucket } from "../../provider/resources/bucket-access/bucket-access";
+import type { Cluster } from "../kubernetes/cluster";
 import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { after } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
@@ -68,9 +68,16 @@ export class ObjectBucketClaim extends ComponentResource {
   /** Secret. */
   readonly secretAccessKey: pulumi.Output<string>;
   /** @internal */
-  readonly bucket: AccessedBucket | undefined;
+  readonly bucket: ClaimOutputs["bucket"];
+  /**
+   * The defaults of an `AppBucketAccess` for this claim. It is a function so that a stack that exports the claim does not
+   * export its kubeconfig.
+   *
+   * @internal
+   */
+  readonly place: () => { logicalName: string; namespace: pulumi.Output<string>; cluster: Cluster };
   /** @internal */
-  readonly classAccessMode: ClaimOutputs["classAccessMode"];
+  readonly classParameters: ClaimOutputs["classParameters"];
 
   constructor(name: string, args: ObjectBucketClaimArgs, opts?: pulumi.ComponentResourceOptions) {
     super(ObjectBucketClaim.__pulumiType, name, opts);
@@ -94,7 +101,8 @@ export class ObjectBucketClaim extends ComponentResource {
     const declare = scope.installation.mode === "controller" ? controlledClaim : directClaim;
     const { last, written = [], connection, names, ...outputs } = declare(scope, args, this.namespace);
     this.bucket = outputs.bucket;
-    this.classAccessMode = outputs.classAccessMode;
+    this.place = () => ({ logicalName: name, namespace: this.namespace, cluster: scope.cluster });
+    this.classParameters = outputs.classParameters;
 
     const publish = publishAfter(scope, [...written, ...last]);
     this.claimName = publish(outputs.claimName);
@@ -154,10 +162,8 @@ function directClaim(
   const { bound, written, checksum } = bind(scope, args, declared, { granted, connection, adopted });
   return {
     ...granted,
-    classAccessMode: () =>
-      pulumi
-        .unsecret(args.storageClass?.parameters ?? copy.apply(({ parameters }) => parameters))
-        .apply((parameters) => parameters["accessMode"]),
+    classParameters: () =>
+      pulumi.unsecret(args.storageClass?.parameters ?? copy.apply(({ parameters }) => parameters)),
     checksum,
     last: [bound],
     written,

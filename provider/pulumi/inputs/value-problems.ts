@@ -115,7 +115,16 @@ function resourceProblems(
   const hasParts = parts.length > 0 && isRecord(value) && parts.every((part) => part in value);
   if (isOne || hasParts) return [];
   const expected = wantedResource({ resource });
-  return [{ property, reason: `must be ${expected}, not ${describeType(value)}. Pass the resource itself` }];
+  const advice = resourceAdvice(property, typeOfResource(value));
+  return [{ property, reason: `must be ${expected}, not ${describeType(value)}. ${advice}` }];
+}
+
+/** @param given The type of the value, if that is a resource. */
+function resourceAdvice(property: string, given: string | undefined): string {
+  if (given === undefined) return "Pass the resource itself";
+  return property === "bucket" && given === "cosi:objectstorage:BucketClaim"
+    ? "The keys of a BucketClaim need a BucketAccessClass, so declare a cosi.objectstorage.BucketAccess instead"
+    : "Pass a resource of the expected type";
 }
 
 /** Names the accepted resources: `a cosi.objectstorage.BucketClass`. */

@@ -117,7 +117,7 @@ describe("arguments of an untyped program", () => {
     [
       "a claim for a bucket",
       () => new cosi.BucketAccess("rw", untyped({ bucket: claim() })),
-      "BucketAccess rw: bucket must be a cosi.Bucket, not a resource (cosi.objectstorage.BucketClaim). Pass the resource itself",
+      "BucketAccess rw: bucket must be a cosi.Bucket, not a resource (cosi.objectstorage.BucketClaim). The keys of a BucketClaim need a BucketAccessClass, so declare a cosi.objectstorage.BucketAccess instead",
     ],
     [
       "a text for a list",
@@ -165,7 +165,7 @@ describe("arguments of an untyped program", () => {
             credentialsSecretName: "creds",
           }),
         ),
-      "BucketAccess rw: bucketAccessClass must be a cosi.objectstorage.BucketAccessClass, not a resource (cosi.objectstorage.BucketClass). Pass the resource itself",
+      "BucketAccess rw: bucketAccessClass must be a cosi.objectstorage.BucketAccessClass, not a resource (cosi.objectstorage.BucketClass). Pass a resource of the expected type",
     ],
     [
       "an object for its name",
