@@ -4,6 +4,7 @@ import type { ClaimInputs } from "./claim-state";
 import {
   brownfieldBucketOf,
   objectStoreProblem,
+  operatorOf,
   type ClaimClass,
   type StorageClassCopy,
 } from "./class-parameters";
@@ -51,13 +52,19 @@ export function claimProblems(
 
 /** OBC-037: the class must name exactly the provisioner that the claim's driver serves. */
 export function otherProvisionerProblem(
-  claim: Pick<ClaimInputs, "provisioner">,
+  claim: Pick<ClaimInputs, "provisioner" | "allowOperatorProvisioner" | "adopt">,
   { name, provisioner }: StorageClassCopy,
 ): string | undefined {
   if (provisioner === claim.provisioner) return undefined;
+  const operator = claim.allowOperatorProvisioner || claim.adopt ? undefined : operatorOf(provisioner);
+  const advice =
+    operator === undefined
+      ? "Change storageClassName or set provisioner."
+      : `Change storageClassName. Or, if the ${operator.operator} operator is not running, set both ` +
+        `provisioner: ${JSON.stringify(provisioner)} and allowOperatorProvisioner: true.`;
   return (
     `StorageClass ${name} has provisioner ${JSON.stringify(provisioner)}, but the claim's driver serves ` +
-    `${JSON.stringify(claim.provisioner)}. Change storageClassName or set provisioner.`
+    `${JSON.stringify(claim.provisioner)}. ${advice}`
   );
 }
 

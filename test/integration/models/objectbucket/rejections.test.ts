@@ -158,6 +158,22 @@ describe("rejected claims and their cleanup (object bucket claims)", function ()
       assert.match(await message, /\[InvalidArgument\].*other\.example\.com/);
     });
 
+    it("names both inputs that a class of an operator needs, and accepts the claim with them [OBC-036]", async () => {
+      const [name, provisioner] = [`rook-${harness.namespace}`, "rook-ceph.ceph.rook.io/bucket"];
+      await put(storageClassKind, { metadata: { name }, provisioner });
+      const claimWith = (inputs = {}) =>
+        harness.stack("rook", { inputs: { storageClass: null, storageClassName: name, ...inputs } });
+      const message = await refused(claimWith());
+      assert.ok(
+        message.includes(`provisioner: "${provisioner}" and allowOperatorProvisioner: true`),
+        message,
+      );
+      const stack = claimWith({ provisioner, allowOperatorProvisioner: true });
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy());
+      await harness.workflow.cluster.client.delete(storageClassKind, { name });
+    });
+
     it("rejects a class that is missing or belongs to another provisioner or an operator [OBC-036] [OBC-037] [OBC-040]", async () => {
       const lookedUp = (name: string, inputs = {}): ClaimOptions => ({
         inputs: { storageClass: null, storageClassName: name, ...inputs },
