@@ -2,6 +2,7 @@
 // new entry lists the keys that stay valid, and its later updates and its delete revoke them.
 import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import { announceDueChange } from "./due-change";
 import { fromUnlistedKey, notesOf, toUnlistedKey, withOverwrite, type ReplacedKey } from "./key-notes";
 import { gatherRevokeFacts, situationOf, type GatheredFacts, type OldKey } from "./facts";
 import { decideRevoke, staysForPods } from "./decision";
@@ -41,6 +42,8 @@ export async function announceWaitingKeys(ctx: RunContext, account: Account): Pr
   for (const key of due) {
     const condition = isCancelled && !key.untracked?.isNewer ? "" : conditionOf(key, account);
     ctx.log.info(`This update revokes the old account ${key.accountId} of access ${label}${condition}.`);
+    const end = overlapEnd(key, rotation);
+    if (end > 0) announceDueChange(ctx, label, "Revoking the old key", end);
   }
   return (await findLateKeys(ctx, account)) || due.length > 0;
 }

@@ -22,6 +22,8 @@ import { rejectEmptyReplacement } from "../../pulumi/left-data";
 import type { EmptyData } from "../../run/data-moves";
 import { describeUrn, isAppAccessUrn, isAppBucketUrn, splitUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
+import { announceDueChange } from "../../keys/due-change";
+import { rotationTime } from "../../keys/key-times";
 import { planRotation, rotationProblem } from "../bucket-access/planning/rotation";
 import { warnOfEditedClass } from "./class-drift";
 import { requireCreatableSuccessor } from "./creation-checks";
@@ -167,6 +169,13 @@ export async function diff(
   const rotates = changed.length === 0 && isRotationDue(olds, news);
   if (rotates) changed.push("rotation");
   const account = accountOf(ctx, olds);
+  if (rotates)
+    announceDueChange(
+      ctx,
+      account.label,
+      "The rotation",
+      rotationTime(olds.grantedAt ?? undefined, news.rotation),
+    );
 
   if (changed.length === 0) {
     const isDeclared = reason === "program";

@@ -1,7 +1,8 @@
 // Renews expiring tokens. A rotation replaces the resource, but a renewal updates it in place. So a renewal also works for
 // a protected access, and for one that Pulumi would delete before replacing it. The old account stays valid until its token expires.
-import { expiringToken, isShortLived } from "../../../contracts/credentials/expiry";
+import { expiringToken, isShortLived, renewalTime } from "../../../contracts/credentials/expiry";
 import { computedName } from "../../../contracts/fields/naming";
+import { announceDueChange } from "../../../keys/due-change";
 import { FailedResourceError } from "../../../pulumi/failed";
 import type { RunContext } from "../../../run/context";
 import { isUsedByAnotherResource } from "../../../deletion/in-use";
@@ -27,6 +28,7 @@ export function plansRenewal(ctx: RunContext, outputs: AccessOutputs, news: Acce
     outputs.name,
     withCode("TokenExpiring", `The token ${token.description}. ${advice}`),
   );
+  if (renews) announceDueChange(ctx, outputs.logicalName, "The renewal", renewalTime(outputs));
   return renews;
 }
 

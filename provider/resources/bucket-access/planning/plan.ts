@@ -12,6 +12,8 @@ import { nameAccount } from "./naming";
 import { rotationProblem, type Rotation } from "./rotation";
 import { authenticationTypes, normalizeAuthenticationType, type AccessInputs } from "../inputs";
 import { newTokenFile, requestedAccount, type AccessHistory } from "../state";
+import { announceDueChange } from "../../../keys/due-change";
+import { rotationTime } from "../../../keys/key-times";
 import { protocols } from "../../../contracts/contract";
 import { contractProblem } from "../../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../../contracts/registry";
@@ -96,6 +98,9 @@ export function check(
     validateClass(failures, inputs.bucketAccessClassName, "grant", inputs);
   const name = nameAccount(history, record, olds, news, inputs);
   inputs.name = name;
+  // Pulumi compares the inputs with a saved plan before it calls `diff`.
+  if (!isNew(history) && !isUnknown(news.rotation))
+    announceDueChange(ctx, news.logicalName, "The rotation", rotationTime(olds.rotationSince, news.rotation));
   ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
   // Only a new access gets its own folder for the ServiceAccount's token. Changing the path of an existing one would
   // restart its Pods.

@@ -101,7 +101,9 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
     const old = await deploy(claim({}));
     web.stalls = true;
     const due = claim({ everyDays: 0.000_001 });
-    assertCode(await up("succeeded", due), "OldKeyValid", `Deployment ${namespace}/web`);
+    const output = await up("succeeded", due);
+    assertCode(output, "OldKeyValid", `Deployment ${namespace}/web`);
+    assert.match(output, /The rotation of access .* became due at .* save a new plan/);
     assert.equal(await works(old), true);
     await web.recover();
     await up("succeeded", claim({}));

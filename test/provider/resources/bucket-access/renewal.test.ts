@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { mock } from "node:test";
 import { status } from "@grpc/grpc-js";
 import {
   DriverGrantBucketAccessRequest,
@@ -71,6 +72,17 @@ describe("a token with an expiry", () => {
     lifetime = 9 * day;
     return stack.outputs["accessToken"];
   }
+
+  it("says when its renewal became due, because an older plan lacks it", async () => {
+    await due();
+    const lines: string[] = [];
+    beginRun();
+    const restore = mock.method(process.stdout, "write", (line: string) => lines.push(line) > 0);
+    await stack.hasChanges().finally(() => {
+      restore.mock.restore();
+    });
+    assert.match(lines.join(), /The renewal of access .* became due at .* save a new plan/);
+  });
 
   it("is renewed in the last third of its lifetime, and stays valid for workloads that still have it", async () => {
     const old = await due();
