@@ -30,16 +30,13 @@ export function acceptanceOf(
   if (!unallowed.some((finding) => left.has(finding))) return { accepted, problems };
   return {
     accepted,
-    problems: [...problems, ...unusedNames(entries, matches)],
+    problems: [...problems, ...unusedEntries(entries, matches)],
     line: allowLine([...new Set(unallowed.map((finding) => entryOf(finding, matches)))]),
   };
 }
 
-/** Reports names instead of entries, because `Allow deletion` gives each name two categories. */
-function unusedNames(entries: readonly string[], matches: readonly Finding[]): string[] {
-  const unused = [...Map.groupBy(entries, (entry) => entry.slice(entry.indexOf(":") + 1))]
-    .filter(([, own]) => own.every((entry) => findingsNamed(entry, matches).length === 0))
-    .map(([name]) => quoted(name));
+function unusedEntries(entries: readonly string[], matches: readonly Finding[]): string[] {
+  const unused = entries.filter((entry) => findingsNamed(entry, matches).length === 0).map(quoted);
   if (unused.length === 0) return [];
   const more = unused.length > maxQuotedEntries ? ` and ${unused.length - maxQuotedEntries} more` : "";
   return [

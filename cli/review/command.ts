@@ -46,9 +46,8 @@ Options:
                              from --fail-on. Qualify an ambiguous name as <name>@<driver> or
                              <category>:<name>
   --description <file>       Accept the findings that the first line of a pull request's
-                             description names: "Allow: <category>:<name>, ..." or
-                             "Allow deletion: <name>, ...". A failed review prints the line
-                             that would accept its findings (repeatable)
+                             description names: "Allow: <category>:<name>, ...". A failed review
+                             prints the line that would accept its findings (repeatable)
   --json                     Print JSON
   -h, --help                 Show this help
 

@@ -16,16 +16,18 @@ const unexpected = /[^\p{L}\p{N}\s,._:@/+=%-]/u;
 const maxQuoted = 80;
 
 /**
- * Reads the line `Allow: <category>:<name>, ...` or `Allow deletion: <name>, ...`. Only the first line counts, because
- * Markdown can hide any later one from the reviewers.
+ * Reads the line `Allow: <category>:<name>, ...`. Only the first line counts, because Markdown can hide any later one from
+ * the reviewers.
  */
 export function readDescription(text: string): Description {
   const line = firstLine(text);
-  const [, deletion, colon, list] = /^allow(\s+deletion)?\s*(:?)(.*)$/is.exec(line) ?? [];
-  if (list === undefined)
-    return hasCategory(line) ? unreadable('It must start with "Allow:"') : { entries: [] };
-  if (colon === "")
-    return deletion === undefined ? { entries: [] } : unreadable('A colon must follow "Allow deletion"');
+  const [, list] = /^allow\s*:(.*)$/is.exec(line) ?? [];
+  if (list === undefined) {
+    const isAttempt = hasCategory(line) || /^allow\s+deletion\s*:/i.test(line);
+    return isAttempt
+      ? unreadable('It must start with "Allow:", followed by entries of the form <category>:<name>')
+      : { entries: [] };
+  }
 
   const [character] = unexpected.exec(list) ?? [];
   if (character !== undefined) {
@@ -34,9 +36,8 @@ export function readDescription(text: string): Description {
         `If the character is part of a name, write it as ${percentEncoded(character)}`,
     );
   }
-  const words = list.split(/[\s,]+/).filter((word) => word !== "");
-  if (words.length === 0) return unreadable("It names nothing. Put the names on the same line");
-  const entries = deletion === undefined ? words : words.flatMap(deletionEntries);
+  const entries = list.split(/[\s,]+/).filter((word) => word !== "");
+  if (entries.length === 0) return unreadable("It names nothing. Put the names on the same line");
   const problem = entries.map(problemOf).find((each) => each !== undefined);
   return problem === undefined ? { entries: entries.map(percentDecoded) } : unreadable(problem);
 }
@@ -60,11 +61,6 @@ function firstLine(text: string): string {
     .replaceAll("@<!-- -->", "@")
     .replace(/[`*\\]/g, "")
     .trim();
-}
-
-function deletionEntries(word: string): string[] {
-  const name = word.replace(/^(data-loss|orphaned-data):(?=.)/, "");
-  return [`data-loss:${name}`, `orphaned-data:${name}`];
 }
 
 function hasCategory(entry: string): boolean {

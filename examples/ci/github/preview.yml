@@ -87,14 +87,22 @@ jobs:
           COMMIT: ${{ github.event.pull_request.head.sha }}
         run: |
           marker='<!-- pulumi-cosi review -->'
-          # Comments are limited to 65,536 characters. Each finding is one line, most severe first.
-          LC_ALL=C awk '(size += length($0) + 1) > 64000 { exit } { print }' review.md > shown.md
           {
             echo "$marker"
-            cat shown.md
-            echo
-            if ! cmp -s shown.md review.md; then
-              echo '**Truncated: the full review is in the summary of the run.**'
+            # Comments are limited to 65,536 characters.
+            if [ "$(wc -c < review.md)" -le 64000 ]; then
+              cat review.md
+              echo
+            else
+              # Keep the line that accepts the findings. Each finding is one line, most severe first.
+              LC_ALL=C awk '/^Allow: / && length($0) < 62000' review.md > allow.txt
+              LC_ALL=C awk -v size="$(wc -c < allow.txt)" \
+                '(size += length($0) + 1) > 64000 || /^```/ { exit } { print }' review.md
+              if [ -s allow.txt ]; then
+                printf '\nTo accept all failing findings, make this the first line of the description:\n\n'
+                printf '```text\n%s\n```\n' "$(cat allow.txt)"
+              fi
+              printf '\n**Truncated: the full review is in the summary of the run.**\n'
             fi
             echo "Commit $COMMIT, [run]($GITHUB_SERVER_URL/$GITHUB_REPOSITORY/actions/runs/$GITHUB_RUN_ID)"
           } > comment.md

@@ -95,4 +95,18 @@ jobs:
             echo '::error::The stack was updated during this run. Run the workflow again.'
             exit 1
           fi
-          pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json"
+          set -o pipefail
+          if pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json" 2>&1 | tee "$RUNNER_TEMP/up.log"; then
+            exit 0
+          fi
+          # Pulumi also reports an error for each step that the failure has cancelled. Repeat only the real errors.
+          echo 'The update failed:'
+          awk '/^ ? ?[^ ]/ { resource = /^ / ? $0 "\n" : ""; shown = 0 }
+            /^ *error: / { shown = !/none were seen|update failed$/; last = $0; if (shown) { printf "%s", resource; found = 1 } }
+            shown { print }
+            END { if (!found) print last }' "$RUNNER_TEMP/up.log"
+          if grep -qE 'violates plan|not allowed by the plan' "$RUNNER_TEMP/up.log"; then
+            echo 'The plan is out of date, for example because a key has become due since it was saved.' \
+              'Start a new run of this workflow, which saves a new plan.'
+          fi
+          exit 1

@@ -10,9 +10,6 @@ on:
       allow:
         description: The line that a failed review printed, starting with "Allow:"
         type: string
-      allow_data_loss:
-        description: Buckets and databases that may lose data, separated by commas
-        type: string
 permissions: {}
 # GitHub keeps one waiting run per group. With the ref in its name, a run on another branch cannot cancel a deployment.
 concurrency:
@@ -65,13 +62,10 @@ jobs:
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}
           LINE: ${{ inputs.allow }}
-          NAMES: ${{ inputs.allow_data_loss }}
         run: |
           set -o pipefail
           printf '%s\n' "$LINE" > "$RUNNER_TEMP/line"
-          printf '%s\n' "${NAMES:+Allow deletion: ${NAMES//[[:space:]]/ }}" > "$RUNNER_TEMP/names"
-          node_modules/.bin/pulumi-cosi review --fail-on data-loss,workload-disrupted \
-            --description "$RUNNER_TEMP/line" --description "$RUNNER_TEMP/names" \
+          node_modules/.bin/pulumi-cosi review --fail-on data-loss,workload-disrupted --description "$RUNNER_TEMP/line" \
             -- --stack "$STACK" --save-plan "$RUNNER_TEMP/plan.json" | tee -a "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v5
         with:
@@ -126,4 +120,19 @@ jobs:
           STORE_ADMIN_TOKEN: ${{ secrets.STORE_ADMIN_TOKEN }}
           DB_USER: ${{ secrets.DB_USER }}
           DB_PASSWORD: ${{ secrets.DB_PASSWORD }}
-        run: pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json"
+        run: |
+          set -o pipefail
+          if pulumi up --stack "$STACK" --yes --skip-preview --plan "$RUNNER_TEMP/plan.json" 2>&1 | tee "$RUNNER_TEMP/up.log"; then
+            exit 0
+          fi
+          # Pulumi also reports an error for each step that the failure has cancelled. Repeat only the real errors.
+          echo 'The update failed:'
+          awk '/^ ? ?[^ ]/ { resource = /^ / ? $0 "\n" : ""; shown = 0 }
+            /^ *error: / { shown = !/none were seen|update failed$/; last = $0; if (shown) { printf "%s", resource; found = 1 } }
+            shown { print }
+            END { if (!found) print last }' "$RUNNER_TEMP/up.log"
+          if grep -qE 'violates plan|not allowed by the plan' "$RUNNER_TEMP/up.log"; then
+            echo 'The plan is out of date, for example because a key has become due since it was saved.' \
+              'Start a new run of this workflow, which saves a new plan.'
+          fi
+          exit 1

@@ -23,15 +23,40 @@ default:
       unset KUBECONFIG
     fi
 
+# Applies the plan in the file "$plan". This is the last step of a job.
+.update: &update
+  - |
+    log=$(mktemp)
+    { pulumi up --stack "$STACK" --yes --skip-preview --plan "$plan" 2>&1 && touch "$log.ok"; } | tee "$log" || true
+    if [ -f "$log.ok" ]; then exit 0; fi
+    # Pulumi also reports an error for each step that the failure has cancelled. Repeat only the real errors.
+    echo 'The update failed:'
+    awk '/^ ? ?[^ ]/ { resource = /^ / ? $0 "\n" : ""; shown = 0 }
+      /^ *error: / { shown = !/none were seen|update failed$/; last = $0; if (shown) { printf "%s", resource; found = 1 } }
+      shown { print }
+      END { if (!found) print last }' "$log"
+    if grep -qE 'violates plan|not allowed by the plan' "$log"; then
+      echo 'The plan is out of date, for example because a key has become due since it was saved.' \
+        'Run a new pipeline, which saves a new plan.'
+    fi
+    exit 1
+
 # A helm.v4.Chart needs the API server even in a preview. Set the file variable KUBECONFIG_REVIEW to the kubeconfig of an
 # account that cannot read Secrets.
 review:
   stage: plan
   rules: [{ if: $CI_PIPELINE_SOURCE == "merge_request_event" }]
   variables: { GIT_DEPTH: "0" }
-  # GitLab checks out only the source branch. If that branch or its target is older than a deployed bucket, the preview
-  # would delete the bucket. So the job merges the target and the default branch, and never pushes the result.
   before_script:
+    # Fail instead of skipping, so that no merge request passes without a review.
+    - |
+      if [ "$CI_MERGE_REQUEST_SOURCE_PROJECT_ID" != "$CI_MERGE_REQUEST_PROJECT_ID" ]; then
+        echo 'A merge request from a fork must not get the secrets of this project, so it cannot be previewed.' \
+          'Read it, then push its commits to a new branch of this project and open a merge request from there.'
+        exit 1
+      fi
+    # GitLab checks out only the source branch. If that branch or its target is older than a deployed bucket, the preview
+    # would delete the bucket. So the job merges the target and the default branch, and never pushes the result.
     - |
       merge() {
         git fetch --quiet origin "refs/heads/$1" || exit 1
@@ -76,7 +101,7 @@ apply:
     - *kubeconfig
     # Outside the checkout, so that Pulumi records the update as that of a clean commit.
     - plan=$(mktemp) && mv plan.json "$plan"
-    - pulumi up --stack "$STACK" --yes --skip-preview --plan "$plan"
+    - *update
 
 # Deploys the commit of the last successful update again, so it never applies a merge that awaits approval.
 rotate:
@@ -114,4 +139,4 @@ rotate:
     - >-
       node_modules/.bin/pulumi-cosi review --fail-on data-loss,orphaned-data,workload-disrupted
       -- --stack "$STACK" --save-plan "$plan"
-    - pulumi up --stack "$STACK" --yes --skip-preview --plan "$plan"
+    - *update

@@ -115,9 +115,9 @@ describe("review --description", () => {
   });
 
   it("names an entry that accepts nothing, but only if the review fails", async () => {
-    const line = "Allow deletion: a, fotos";
+    const line = "Allow: data-loss:a, data-loss:fotos";
     const failed = await reviewWith(line, [deleted("a"), deleted("photos")]);
-    assert.match(failed.out, /Nothing is accepted for "fotos"\./);
+    assert.match(failed.out, /Nothing is accepted for "data-loss:fotos"\./);
     assert.doesNotMatch((await reviewWith(line, [deleted("a")])).out, /Nothing|Allow/);
   });
 
@@ -185,19 +185,13 @@ describe("review --description", () => {
     }
   });
 
-  it("lets Allow deletion accept lost and orphaned data, and nothing else", async () => {
-    const line = "Allow deletion: shop\\_orders, data-loss:b, c@<!-- -->db.example.com, access-widening:d, d";
-    const steps = [deleted("shop_orders"), retained("b"), deleted("c")];
-    assert.equal((await reviewWith(line, steps)).code, 0);
-    assert.match((await reviewWith(line, [...steps, published("d")])).out, /failed:\*\* wider access\./);
-  });
-
   it("ignores a line that reviewers may not see, and ordinary text", async () => {
     const line = "Allow: data-loss:a";
     for (const description of [
       "",
       "Allow uploads: a",
       "Allowed: a",
+      "Allow deletion of old photos",
       `Text\n${line}`,
       `\`\`\`${line}\n\`\`\``,
       `* \`\`\`${line}`,
@@ -218,7 +212,7 @@ describe("review --description", () => {
       ["Allow: data-loss:a (moved)", /It contains "\("\. Move any other text.*%28/],
       ["Allow: data-loss:b <!-- data-loss:a -->", /It contains "\\<"/],
       ["Allow: data-loss:a\u200b", /It contains ".*u\{200b\}"/],
-      ["Allow deletion of a", /A colon must follow/],
+      ["Allow deletion: a", /It must start with "Allow:", followed by entries/],
       ["data-loss:a", /It must start with "Allow:"/],
     ] as const) {
       const [risky, harmless] = [
@@ -234,7 +228,7 @@ describe("review --description", () => {
     const { out } = await reviewWith("Allow: data-loss:@all, data-loss:%0A%1B%5B2J%3Cb%3E%0A::error::x", [
       deleted("a"),
     ]);
-    assert.ok(out.includes('"@<!-- -->all", " \\\\u{1b}\\[2J\\<b\\> ::error::x"'), out);
+    assert.ok(out.includes('"data-loss:@<!-- -->all", "data-loss: \\\\u{1b}\\[2J\\<b\\> ::error::x"'), out);
     const many = Array.from({ length: 5000 }, (_, index) => `data-loss:${"x".repeat(100)}${index}`);
     const long = await reviewWith(`Allow: ${many.join()}`, [deleted("a")]);
     assert.match(long.out, /and 4995 more/);

@@ -252,7 +252,7 @@ new cosi.Bucket("logs", { driver: store, deletionPolicy: "Delete" });`;
         ...storeKeys,
         "github.event_name": "workflow_dispatch",
         "github.ref": "refs/heads/main",
-        "inputs.allow_data_loss": name,
+        "inputs.allow": `Allow: data-loss:${name}`,
       });
       assert.equal(failed, undefined, JSON.stringify(output));
       assert.deepEqual([...(await buckets()), name].sort(), before.toSorted());

@@ -17,8 +17,9 @@ import { printedLine } from "../../support/cli/review";
 import { Page } from "../../support/docs/page";
 import { runProgram } from "../../support/packaging/installed-package";
 
-/** Prints the checkout's preview.json, and saves it as the plan. The error is that of Pulumi 3.274. */
+/** Prints the checkout's preview.json, and saves it as the plan. An update prints failure.log, if that exists. The error is that of Pulumi 3.274. */
 const fakePulumi = `#!/bin/sh
+if [ "$1" = up ] && [ -f failure.log ]; then cat failure.log; exit 1; fi
 if [ "$1" = up ]; then echo applied; exit; fi
 if [ -n "$CI" ] && [ -z "$PULUMI_ACCESS_TOKEN" ]; then
   echo 'error: PULUMI_ACCESS_TOKEN must be set for login during non-interactive CLI sessions' >&2
@@ -68,7 +69,7 @@ describe("the CI templates", () => {
   });
 
   describe("with the real review of a fake preview,", () => {
-    const line = "Allow deletion: photos-3f9a, orders-81c2";
+    const line = "Allow: data-loss:photos-3f9a, orphaned-data:orders-81c2";
     const bucket = languages.TypeScript("Bucket");
     const photos = { name: "photos-3f9a", deletionPolicy: "Delete" };
     const removals = [
@@ -131,10 +132,10 @@ describe("the CI templates", () => {
       "STORE_SECRET_ACCESS_KEY",
     ];
     const unset = Object.fromEntries(secrets.map((name) => [`secrets.${name}`, ""]));
-    const byHand = (names: string, ref = "refs/heads/main") => ({
+    const byHand = (allow: string, ref = "refs/heads/main") => ({
       "github.event_name": "workflow_dispatch",
       "github.ref": ref,
-      "inputs.allow_data_loss": names,
+      "inputs.allow": allow,
     });
     async function deploy(file: string, steps: readonly object[], given = {}, release?: string) {
       setPreview(steps);
@@ -181,7 +182,7 @@ describe("the CI templates", () => {
           `${printed}, ${printed.slice(7).replace("shop_orders", "logs")}`,
         );
 
-        const manual = { ...byHand(""), "inputs.allow": printed };
+        const manual = byHand(printed);
         const merged = await deploy("up.yml", own);
         const stopsGitHub = ["data-loss", "workload-disrupted"].includes(category);
         assert.equal(merged.failed, stopsGitHub ? "Plan" : undefined);
@@ -218,21 +219,13 @@ describe("the CI templates", () => {
       assert.ok(!fs.existsSync(path.join(folder, "ran")));
     });
 
-    it("keep working as users copied them from release 0.10.0", async () => {
-      const release = "0.10.0";
-      const { comment } = await review("fails", "", removals, release);
-      assert.match(comment, /first line of the description: `Allow deletion: /);
-      // These templates do not read such a line.
-      assert.doesNotMatch(comment, /^Allow: /m);
-      await review("passes", `${line}\r\n`, removals, release);
-
-      const merged = await deploy("up.yml", removals, {}, release);
-      assert.deepEqual([merged.failed, merged.output["Up"]], ["Plan", undefined]);
-      assert.match(merged.output["Plan"] ?? "", /::error::The plan loses data/);
-      const named = await deploy("up.yml", removals, byHand("photos-3f9a"), release);
-      assert.equal(named.output["Up"], "applied\n");
-      const jobs = `${gitLabScript("plan", release)}\n${gitLabScript("apply", release)}`;
-      assert.match((await gitLab(jobs, {})).stdout, /applied\n$/);
+    it("keep the line in a comment that is too long for all findings", async () => {
+      const steps = Array.from({ length: 600 }, (_, index) => deletion(`photos-of-customer-${index}`)).flat();
+      const { comment, log } = await review("fails", "", steps);
+      assert.match(comment, /\n```\n\n\*\*Truncated/);
+      assert.match(comment, /review failed:[^]*bucket photos-of-customer-\d+ is deleted/);
+      assert.equal(printedLine(comment), printedLine(log));
+      await review("passes", printedLine(comment), steps);
     });
 
     it("keep working as users copied them from release 0.11.0", async () => {
@@ -240,9 +233,13 @@ describe("the CI templates", () => {
       const printed = printedLine((await review("fails", "", steps, release)).comment);
       await review("passes", printed, steps, release);
 
-      assert.equal((await deploy("up.yml", steps, {}, release)).failed, "Plan");
-      const manual = { ...byHand(""), "inputs.allow": printed };
-      assert.equal((await deploy("up.yml", steps, manual, release)).output["Up"], "applied\n");
+      const manual = (allow: string, names = "") =>
+        deploy("up.yml", steps, { ...byHand(allow), "inputs.allow_data_loss": names }, release);
+      assert.equal((await manual(printed)).output["Up"], "applied\n");
+      // Their second input accepts nothing any more. The review says why, and prints the line for the first one.
+      const named = await manual("", "photos-3f9a");
+      assert.deepEqual([named.failed, printedLine(named.summary)], ["Plan", printed]);
+      assert.match(named.summary, /cannot be read.*It must start with "Allow:"/);
       const jobs = `${gitLabScript("plan", release)}\n${gitLabScript("apply", release)}`;
       assert.match((await gitLab(jobs, { ALLOW: printed })).stdout, /applied\n$/);
     });
@@ -289,23 +286,56 @@ describe("the CI templates", () => {
         const merged = await deploy("up.yml", losses);
         assert.deepEqual([merged.failed, merged.output["Up"]], ["Plan", undefined]);
         assert.match(merged.summary, /bucket photos-3f9a is deleted[^]*bucket logs may expire sooner/);
-        assert.equal((await deploy("up.yml", losses, byHand("photos-3f9a"))).failed, "Plan");
-        const named = await deploy("up.yml", losses, byHand(" photos-3f9a,\n\tdata-loss:logs"));
+        assert.equal((await deploy("up.yml", losses, byHand("Allow: data-loss:photos-3f9a"))).failed, "Plan");
+        const named = await deploy(
+          "up.yml",
+          losses,
+          byHand(" Allow: data-loss:photos-3f9a,\tdata-loss:logs"),
+        );
         assert.deepEqual([named.failed, named.output["Up"]], [undefined, "applied\n"]);
       });
 
-      it("take both inputs as text, and exempt only data loss with the names", async () => {
-        const steps = [...disruption("creds"), ...deletion("logs")];
-        const run = (names: string, allow: string) =>
-          deploy("up.yml", steps, { ...byHand(names), "inputs.allow": allow });
-        const named = await run(
-          "logs Secret/creds,workload-disrupted:Secret/creds",
-          '"; touch ran; $(touch ran)',
-        );
-        assert.match(named.summary, /failed:\*\* disrupted workloads\./);
-        assert.equal((await run('logs "; touch ran; $(touch ran)', "")).failed, "Plan");
+      it("take the input as text", async () => {
+        const { failed } = await deploy("up.yml", losses, byHand(`${line} "; touch ran; $(touch ran)`));
+        assert.equal(failed, "Plan");
         assert.ok(!fs.existsSync(path.join(folder, "ran")));
-        assert.equal((await run("logs", "Allow: workload-disrupted:Secret/creds")).failed, undefined);
+      });
+
+      it("handle a failed update in the same way in every job", async () => {
+        const scripts = [gitLabScript("apply"), gitLabScript("rotate")];
+        for (const [file, job] of [
+          ["up.yml", "apply"],
+          ["up-tls.yml", "apply"],
+          ["rotate.yml", "rotate"],
+        ] as const)
+          scripts.push((await WorkflowFile.read(file)).job(job).steps.at(-1)?.run ?? "");
+        const filters = scripts.map((script) => /awk '[^']+'/.exec(script)?.[0] ?? assert.fail(script));
+        assert.equal(new Set(filters).size, 1);
+      });
+
+      it("print the real error last, and fail", async () => {
+        const cause =
+          "  cosi:Driver (store):\n    error: [WrongDriver] Correct it.\n    \n       index.ts:37\n\n";
+        const cancelled = (name: string) =>
+          `  cosi:Bucket (${name}):\n    error: expected resource operations for ${name} but none were seen\n\n`;
+        const ofStack = "  pulumi:pulumi:Stack (shop):\n    Waiting.\n    error: update failed\n\n";
+        for (const [log, last] of [
+          [
+            `Diagnostics:\n${cancelled("a")}${cause}${cancelled("b")}${ofStack}Resources:\n    3 errored\n`,
+            cause,
+          ],
+          [
+            `Diagnostics:\n${cancelled("a")}`,
+            "    error: expected resource operations for a but none were seen\n",
+          ],
+          ["error: the stack is locked\n", "error: the stack is locked\n"],
+        ] as const) {
+          fs.writeFileSync(path.join(folder, "failure.log"), log);
+          const { failed, output } = await deploy("up.yml", []).finally(() => {
+            fs.rmSync(path.join(folder, "failure.log"));
+          });
+          assert.deepEqual([failed, output["Up"]], ["Up", `${log}The update failed:\n${last}`]);
+        }
       });
 
       it("reject a manual run outside the default branch before anything else runs", async () => {
@@ -346,12 +376,17 @@ describe("the CI templates", () => {
         linkCli(cwd);
         return cwd;
       }
-      function mergeRequest(source: string, target: string) {
+      function mergeRequest(source: string, target: string, sourceProject = "7") {
         const { variables, before_script: setUp = [] } = gitLabJob("review");
         const depth = variables?.["GIT_DEPTH"] === "0" ? [] : ["--depth=1"];
         return gitLab(
           [...setUp, gitLabScript("review")].join("\n"),
-          { CI_MERGE_REQUEST_TARGET_BRANCH_NAME: target, CI_DEFAULT_BRANCH: "main" },
+          {
+            CI_MERGE_REQUEST_TARGET_BRANCH_NAME: target,
+            CI_DEFAULT_BRANCH: "main",
+            CI_MERGE_REQUEST_PROJECT_ID: "7",
+            CI_MERGE_REQUEST_SOURCE_PROJECT_ID: sourceProject,
+          },
           checkOut(source, ["--single-branch", ...depth]),
         );
       }
@@ -368,6 +403,12 @@ describe("the CI templates", () => {
           assert.match(text, /review passed:\*\* no findings/);
         }
         assert.equal((await pullRequestInto("older")).failed, undefined);
+      });
+
+      it("fail a merge request from a fork with the cause, before it fetches or runs anything", async () => {
+        const { code, text } = await mergeRequest("readme", "not-in-the-fork", "8");
+        assert.equal(code, 1);
+        assert.match(text, /^A merge request from a fork .* push its commits to a new branch[^\n]*\n$/);
       });
 
       it("fail on a conflict with GitLab's target", async () => {

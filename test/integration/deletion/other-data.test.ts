@@ -54,7 +54,7 @@ describe("a workload that gets other data under Retain, with a simulated engine 
     const described = (text: string) => withDescription(text, (...flags) => review(...deployment, ...flags));
     const line = printedLine((await described("")).out);
     assert.equal(line, `Allow: workload-disrupted:${id}`);
-    for (const text of [line, `Allow deletion: ${id}`]) assert.equal((await described(text)).code, 0, text);
+    for (const text of [line, `Allow: data-loss:${id}`]) assert.equal((await described(text)).code, 0, text);
   });
 
   it("reports a rename that keeps the Secret and the end of an adoption, but no rotation, alias or removal", async () => {

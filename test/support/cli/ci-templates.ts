@@ -71,7 +71,6 @@ export const repository = "shop/infra";
 /** GitHub expands an undefined secret, an absent input and an empty description to nothing. */
 const unset = {
   "inputs.allow": "",
-  "inputs.allow_data_loss": "",
   "secrets.STORE_ADMIN_TOKEN": "",
   "secrets.DB_USER": "",
   "secrets.DB_PASSWORD": "",
