@@ -2,7 +2,7 @@
 // new entry lists the keys that stay valid, and its later updates and its delete revoke them.
 import type { Account, KeyNotes, UnlistedKey } from "../run/access-records";
 import type { RunContext } from "../run/context";
-import { announceDueChange } from "./due-change";
+import { describeDueChange } from "./due-change";
 import { fromUnlistedKey, notesOf, toUnlistedKey, withOverwrite, type ReplacedKey } from "./key-notes";
 import { gatherRevokeFacts, situationOf, type GatheredFacts, type OldKey } from "./facts";
 import { decideRevoke, staysForPods } from "./decision";
@@ -41,9 +41,11 @@ export async function announceWaitingKeys(ctx: RunContext, account: Account): Pr
   // The last update may have revoked the key after it stored the list, so this message does not say that the key is valid.
   for (const key of due) {
     const condition = isCancelled && !key.untracked?.isNewer ? "" : conditionOf(key, account);
-    ctx.log.info(`This update revokes the old account ${key.accountId} of access ${label}${condition}.`);
     const end = overlapEnd(key, rotation);
-    if (end > 0) announceDueChange(ctx, label, "Revoking the old key", end);
+    const since = end > 0 ? ` ${describeDueChange("The revocation", end)}` : "";
+    ctx.log.info(
+      `This update revokes the old account ${key.accountId} of access ${label}${condition}.${since}`,
+    );
   }
   return (await findLateKeys(ctx, account)) || due.length > 0;
 }

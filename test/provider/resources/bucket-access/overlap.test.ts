@@ -64,7 +64,7 @@ describe("rotation.overlapHours [DATA-015]", () => {
     assert.equal(due.changes, true);
     assert.match(
       due.text,
-      /^This update revokes the old account \S+ of access photos, even if Pods still use it\.,Revoking the old key of access photos became due at 2100-01-01T06:00:00.* save a new plan\.$/,
+      /^This update revokes the old account \S+ of access photos, even if Pods still use it\. The revocation became due at 2100-01-01T06:00:00.* save a new plan\.$/,
     );
     await access.up(program(2, 6));
     assert.deepEqual(driver.liveKeys(), [currentKey()]);
