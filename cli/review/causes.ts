@@ -70,7 +70,12 @@ export function withCauses(steps: readonly PlannedStep[]): PlannedStep[] {
 
 /** The changes that would replace a controller-mode claim or access, such as `class standard → limited`. */
 export function replacingChanges(step: PlannedStep): string[] {
-  return changedArguments([step], isData(step) ? ofClaim : ofAccess);
+  // The step is a create, to whose inputs Pulumi has not applied `ignoreChanges`.
+  const ignored = step.after?.ignoreChanges ?? [];
+  const compared = Object.entries(isData(step) ? ofClaim : ofAccess).filter(
+    ([, paths]) => !paths.some((path) => ignored.includes(path)),
+  );
+  return changedArguments([step], Object.fromEntries(compared));
 }
 
 /** True for the children that have the arguments of a direct-mode claim or access. */

@@ -14,6 +14,8 @@ export interface PlannedState {
   readonly id: string;
   /** The time of the resource's create. */
   readonly created?: string | undefined;
+  /** The paths of the inputs that an update takes from the old state. */
+  readonly ignoreChanges?: readonly string[];
   readonly links: Links;
 }
 
@@ -222,7 +224,7 @@ function replaceSources(state: unknown, reasons: readonly string[]): string[] {
 
 /** @param type Used if the state has no type of its own. The two differ after an alias. */
 export function readState(state: Readonly<Record<string, unknown>>, type: string): PlannedState {
-  const { inputs, outputs, retainOnDelete, id, created, type: own } = state;
+  const { inputs, outputs, retainOnDelete, id, created, ignoreChanges, type: own } = state;
   const written = typeof own === "string" && own !== "" ? own : type;
   return {
     inputs: isRecord(inputs) ? readStoredInputs(inputs, written) : {},
@@ -230,6 +232,7 @@ export function readState(state: Readonly<Record<string, unknown>>, type: string
     retainOnDelete: retainOnDelete === true,
     id: typeof id === "string" ? id : "",
     created: nonEmpty(readString(created)),
+    ignoreChanges: readList(ignoreChanges).map(String),
     links: linksOf(state),
   };
 }

@@ -112,6 +112,11 @@ describe("the next version of a component, with a simulated engine and stand-in 
     ];
     const { out } = await review(changed(moved));
     assert.match(out, /without an alias; with the alias, it is replaced \(class gold → safe\)/);
+    const ignoring = await review(changed({ ...moved, ignoreChanges: ["bucketClassName"] }));
+    assert.deepEqual(
+      ignoring.findings.map(({ why }) => why),
+      ["renamed or moved without an alias"],
+    );
     const { findings } = await review(changed(aliased));
     const ofKey = "its bucket changed (class gold → safe)";
     assert.deepEqual(
