@@ -10,6 +10,12 @@ import { bucketsOf, type Entry, type StoredAccess } from "./stored-access";
 const unknownUse =
   "The store has not reported how much of the quota is in use. If it denies uploads, the bucket may be full.";
 
+const onlyPlatform: Unknown = {
+  reason:
+    "only the store's administrator can read it. If reads work and uploads are denied, ask whether the bucket is full.",
+  isPermanent: true,
+};
+
 function responsesOf(access: StoredAccess, observed: Observation | undefined) {
   return bucketsOf(access).flatMap(({ shown: bucket }, index) => {
     const response = observed?.publicAccess?.responses[index];
@@ -27,6 +33,7 @@ export function quotasOf(access: StoredAccess, observed: Observation | undefined
 
 /** Why the quotas of some buckets are unknown. */
 export function uncheckedQuotas(access: StoredAccess, observed: Observation | undefined): Unknown[] {
+  if (access.source === "controller" && observed !== undefined) return [onlyPlatform];
   return responsesOf(access, observed).flatMap(({ reported }) => reported?.unchecked ?? []);
 }
 

@@ -215,9 +215,11 @@ function summaryOf(access: AccessStatus, { offline }: View): string {
   const { findings, keys } = access;
   if (findings.length > 0) return [...new Set(findings.map(({ summary }) => summary))].join(", ");
   const checks = openChecks(access);
-  // Where no driver can read accounts, every row lacks both checks. The lines below the table say so once.
+  // Where no driver can read accounts, every row lacks these checks. The lines below the table say so once.
   const hasNoAccounts = access.unchecked.some(({ check, failed }) => check === "other keys" && !failed);
-  const named = checks.filter((check) => !(hasNoAccounts && ["rights", "other keys"].includes(check)));
+  const named = checks.filter(
+    (check) => !(hasNoAccounts && ["rights", "other keys", "quota"].includes(check)),
+  );
   const ofKey = named.length === 0 ? "key ok" : `key ok, ${named.join(" and ")} unknown`;
   const unknown = checks.includes("key") ? "unknown" : ofKey;
   const summary = offline ? "not checked" : checks.length === 0 ? "ok" : unknown;

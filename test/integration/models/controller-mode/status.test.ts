@@ -223,6 +223,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     const table = await withEnvironment(variables, async () => runStatus(await stack.state()));
     assert.equal(rowOf(table, "photos")["STATUS"], "key ok");
     assert.match(table.out, /Cannot check rights, other keys: in controller mode/);
+    assert.match(table.out, /Cannot check quota: .*ask whether the bucket is full/);
     await removeRights();
     await expect("1 unknown denied-rights", "was granted rw access", "change rotation.trigger");
     await deploy("rw", 2);
