@@ -62,7 +62,7 @@ export class ArgumentReader {
       return this.#component(
         path,
         input,
-        "a cosi:index:AppBucket",
+        "a cosi:index:AppBucket or an ObjectBucketClaim",
         ", or the reference output of a cosi:Bucket",
       );
     }

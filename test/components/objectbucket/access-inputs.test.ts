@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { AppBucketAccess } from "../../../components/app";
 import { ObjectBucketClaim, StorageClass } from "../../../components/objectbucket";
 import { errorWith } from "../../support/errors";
 import { makeDriver, run } from "./mocks";
@@ -40,6 +41,33 @@ describe("the access of an ObjectBucketClaim", () => {
       (await accessInputs(parameters)).additionalBuckets?.map(({ accessMode }) => accessMode);
     assert.deepEqual(await modes({ accessMode: "ro" }), ["ro"]);
     assert.deepEqual(await modes({}), [undefined]);
+  });
+
+  it("gives an AppBucketAccess the claim's namespace and cluster", async () => {
+    let secret: { namespace?: string; __kubernetes?: { context?: string } } = {};
+    await run(
+      () => {
+        const cluster = { context: "west" };
+        const storageClass = new StorageClass("gold", { driver: makeDriver(), ...cluster });
+        const bucket = new ObjectBucketClaim("app", {
+          namespace: "shop",
+          bucketName: "app",
+          storageClass,
+          ...cluster,
+        });
+        new AppBucketAccess("reader", { bucket });
+      },
+      {
+        preview: true,
+        answer({ type, name, inputs }) {
+          if (type.endsWith("Secret") && name === "reader") secret = inputs as typeof secret;
+          return type.startsWith("pulumi-nodejs:") && !type.endsWith(":Driver")
+            ? { id: "", state: {} }
+            : undefined;
+        },
+      },
+    );
+    assert.deepEqual([secret.namespace, secret.__kubernetes?.context], ["shop", "west"]);
   });
 
   it("gets pathStyle", async () => {

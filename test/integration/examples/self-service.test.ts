@@ -311,9 +311,9 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
   });
 
   describe("a team that leaves without destroying its stacks", () => {
-    let kubectl: string, scratch: Key;
-    const removeTeam = (...args: string[]) =>
-      runProgram("sh", ["remove-team.sh", ...args], {
+    let kubectl: string, scratch: Key, orphan: Key;
+    const shell = (...args: string[]) =>
+      runProgram("sh", args, {
         cwd: platform.folder,
         env: {
           PATH: `${dirname(kubectl)}${delimiter}${process.env["PATH"] ?? ""}`,
@@ -321,6 +321,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
           KUBECONFIG: env.api.plane.kubeconfig,
         },
       });
+    const removeTeam = (...args: string[]) => shell("remove-team.sh", ...args);
     const inMail = (kind: KubernetesKind) => env.client.list(kind, { namespace: "mail" });
     async function setTeams(...teams: string[]): Promise<void> {
       await platform.succeed(["config", "set", "teams", JSON.stringify(teams)]);
@@ -331,6 +332,13 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       kubectl = (await skipIfUnavailable(this, "kubectl", provideTool("kubectl"))).path;
       // The bucket is empty and has the policy Delete, so deleting its claim would delete it.
       scratch = await env.claim("mail", "scratch", "scratch");
+      // The team has deleted this claim without its finalizer, so the sidecar cannot revoke the key.
+      orphan = await env.claim("mail", "orphan", "scratch");
+      const claim = { namespace: "mail", name: "orphan" };
+      await controller.setBehavior("stuck");
+      await asMail.patch(bucketClaimKind, claim, { metadata: { finalizers: [] } });
+      await asMail.delete(bucketClaimKind, claim);
+      await controller.setBehavior("normal");
     });
 
     it("is not touched by the script while it is in teams, or if its name is wrong", async () => {
@@ -371,8 +379,17 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       );
     });
 
-    it("loses every key and no bucket when the script runs again, and leaves no finalizer behind", async () => {
+    it("loses an access without a claim by the steps of the example's guide", async () => {
       await controller.restart();
+      await until("the other revokes", async () => (await inMail(bucketAccessKind)).length === 1);
+      await garageCall(env.garage, `DeleteKey?id=${orphan.accessKeyId}`);
+      const commands = new Page("examples/self-service/README.md").commands();
+      const command = commands.find((each) => each.includes("finalizers")) ?? assert.fail();
+      const { code, text: printed } = await shell("-c", command.replace(/<\w+>/g, "orphan"));
+      assert.deepEqual([code, await inMail(bucketAccessKind)], [0, []], printed);
+    });
+
+    it("loses every key and no bucket when the script runs again, and leaves no finalizer behind", async () => {
       const other = await env.claim("shop", "other", "scratch");
       const { code, text: printed } = await removeTeam("mail");
       assert.equal(code, 0, printed);
@@ -383,16 +400,22 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
         2,
       );
       for (const kind of [bucketAccessKind, bucketClaimKind, secretKind])
-        assert.deepEqual(await inMail(kind), []);
+        assert.deepEqual(
+          (await inMail(kind)).filter(({ metadata }) => metadata.finalizers?.length),
+          [],
+        );
+      assert.deepEqual(await inMail(bucketClaimKind), []);
       assert.equal(await may(sidecar, "get", "", "secrets", "mail"), false);
 
       await assertWorks(other);
       assert.deepEqual(
-        (await env.client.list(bucketKind)).map((each) => [
-          each.metadata.name,
-          text(each, "spec", "deletionPolicy"),
-        ]),
-        [[other.bucket, "Delete"]],
+        Object.fromEntries(
+          (await env.client.list(bucketKind)).map((each) => [
+            each.metadata.name,
+            text(each, "spec", "deletionPolicy"),
+          ]),
+        ),
+        { [other.bucket]: "Delete", [orphan.bucket]: "Retain" },
       );
       assert.match((await removeTeam("mail")).text, /Nothing was changed/);
     });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { assertCode } from "../../../support/errors";
+import { printedMove } from "../../../support/leave-data";
 import { useMemoryStack } from "../../../support/memory-stack";
 import type { Declaration } from "../../../support/sequences/executors/executor";
 import { seedObjects } from "../../../support/sequences/stores/test-store";
@@ -62,6 +63,20 @@ describe("an AppBucketAccess for a claim, on fake servers", () => {
     assert.notDeepEqual(after.get("staging/photos"), before.get("staging/photos"));
     await stack.up([]);
     assert.deepEqual([await stack.store().accounts(), await stack.store().buckets()], [[], ["photos"]]);
+  });
+
+  it("follows the claim to a new bucket only if the old one is left on purpose", async () => {
+    const program = (bucketName: string) => [...claim({}, { bucketName }), reader({ accessMode: "ro" })];
+    const bucket = async () => (await stack.secrets()).get("staging/reader")?.["BUCKET_NAME"];
+    await stack.up(program("photos"));
+    await stack.store().seed("photos");
+    const output = await stack.failingUp(program("videos"));
+    assert.equal(await bucket(), "photos");
+    assert.deepEqual(await rightsOf(stack, "staging/reader"), ["read", "outside"]);
+    await stack.up(program("videos"), { leaveData: printedMove(output) });
+    assert.equal(await bucket(), "videos");
+    assert.equal((await stack.store().accounts()).length, 2);
+    assert.deepEqual((await stack.store().view("photos")).objects, seedObjects);
   });
 
   it("has the limits of the claim's class, except those that it sets itself", async () => {
