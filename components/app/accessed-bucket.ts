@@ -25,13 +25,13 @@ export function accessedStorage(bucket: AppBucketAccessArgs["bucket"]): Accessed
     }
     return { storage: bucketStorage(declared, { classParameters }), owner: place() };
   }
-  if (!("scope" in bucket)) return { storage: storageOf(bucket) };
+  if (!("__scope" in bucket)) return { storage: storageOf(bucket) };
   if (bucket.storage.source === "storageClassName") {
     throw new ProblemError(
-      `bucket ${bucket.scope.logicalName} uses storageClassName, and the operator issues one key per claim. Use the ` +
+      `bucket ${bucket.__scope.logicalName} uses storageClassName, and the operator issues one key per claim. Use the ` +
         "bucket's own Secret, or give the bucket driver or bucketClassName.",
       "UnsupportedBySource",
     );
   }
-  return { storage: bucket.storage, owner: bucket.scope };
+  return { storage: bucket.storage, owner: bucket.__scope };
 }

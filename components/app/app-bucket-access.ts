@@ -84,8 +84,8 @@ function defaultVariable(bucket: AppBucketAccessArgs["bucket"]): string | undefi
   const name =
     "classParameters" in bucket
       ? bucket.place().logicalName
-      : "scope" in bucket
-        ? bucket.scope.logicalName
+      : "__scope" in bucket
+        ? bucket.__scope.logicalName
         : bucket.declaredName();
   return name === undefined ? undefined : `BUCKET_NAME_${name.replace(/\W/g, "_").toUpperCase()}`;
 }

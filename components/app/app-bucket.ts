@@ -34,8 +34,8 @@ export class AppBucket extends AppWorkload {
   /** @internal */
   static readonly __pulumiType = "cosi:index:AppBucket";
 
-  /** @internal */
-  readonly scope: AppScope;
+  /** @internal It can have a kubeconfig, and only the prefix keeps it out of a stack output that has this component. */
+  readonly __scope: AppScope;
   /** @internal */
   readonly storage: Storage;
 
@@ -54,7 +54,7 @@ export class AppBucket extends AppWorkload {
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
     const scope = createScope(named, place, opts, ignorable);
     const declareSecret = workloadSecret(scope, given);
-    this.scope = scope;
+    this.__scope = scope;
     if (given.driver !== undefined) this.storage = driverStorage(scope, given, given.driver);
     else if (source === "bucketClassName") this.storage = bucketClassStorage(scope, given);
     else this.storage = storageClassStorage(scope, given);
