@@ -1,5 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
-import { AppBucket, AppBucketAccess, type Driver } from "pulumi-cosi";
+import { AppBucket, AppBucketAccess, type AppBucketArgs, type Driver } from "pulumi-cosi";
 import {
   accessModes,
   bucketName,
@@ -38,6 +38,8 @@ export interface AcmeAppBucketArgs {
    * @default false
    */
   readonly readers?: boolean;
+  /** Applies to both keys. Change its `trigger` to replace them at once. */
+  readonly rotation?: AppBucketArgs["rotation"];
 }
 
 /**
@@ -57,7 +59,7 @@ export class AcmeAppBucket extends pulumi.ComponentResource {
 
   constructor(name: string, args: AcmeAppBucketArgs, opts?: pulumi.ComponentResourceOptions) {
     super("acme:storage:AcmeAppBucket", name, {}, opts);
-    const { team, namespace, driver, size = defaultSize, readers = false } = args;
+    const { team, namespace, driver, size = defaultSize, readers = false, rotation } = args;
     const { deletionPolicy, protect } = environments[args.environment];
 
     const source =
@@ -73,6 +75,7 @@ export class AcmeAppBucket extends pulumi.ComponentResource {
       ...(driver === undefined
         ? { bucketAccessClassName: className(access) }
         : { accessMode: accessModes[access] }),
+      ...(rotation === undefined ? {} : { rotation }),
       secretName: secretNames[access](name),
       secretLabels: { "acme.example/team": team },
     });

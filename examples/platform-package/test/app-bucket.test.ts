@@ -47,6 +47,12 @@ describe("AcmeAppBucket", () => {
     ]);
   });
 
+  it("passes a rotation to both keys", async () => {
+    const ran = await program("driver", { readers: true, rotation: { trigger: "leak" } });
+    const rotations = inputsOf(ran, "cosi:BucketAccess").map((inputs) => inputs["rotation"]);
+    assert.deepEqual(rotations, [{ trigger: "leak" }, { trigger: "leak" }]);
+  });
+
   it("rejects a team whose name makes the bucket's name invalid", async () => {
     await assert.rejects(program("driver", { team: "web_shop" }), /InvalidArgument.*acme-web_shop/);
   });
