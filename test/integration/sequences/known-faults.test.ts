@@ -3,7 +3,7 @@ import { Page } from "../../support/docs/page";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { SequenceHarness } from "../../support/sequences/harness";
-import { knownFaults } from "../../support/sequences/model/known-faults";
+import { knownFaults, knownLimits } from "../../support/sequences/model/known-faults";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 
@@ -33,8 +33,22 @@ describe("the known faults that the sequences accept", function () {
     assert.deepEqual(documentedFaults().sort(), [...entries].sort());
   });
 
+  it("or limits with a section of the manual", () => {
+    for (const { page } of Object.values(knownLimits)) {
+      const [file = "", anchor] = page.split("#");
+      const headings = new Page(file).text.match(/^#+ .*/gm) ?? [];
+      const anchors = headings.map((heading) =>
+        heading
+          .toLowerCase()
+          .replaceAll(/^#+ |[^\w -]/g, "")
+          .replaceAll(" ", "-"),
+      );
+      assert.ok(anchor !== undefined && anchors.includes(anchor), page);
+    }
+  });
+
   // If the second run finds no harm, the product has lost the fault. Delete its exemption and its entry then.
-  for (const [name, fault] of Object.entries(knownFaults)) {
+  for (const [name, fault] of Object.entries({ ...knownFaults, ...knownLimits })) {
     it(`include ${name}, whose sequence does harm without the exemption`, async () => {
       const run = () => harness.run(parseSequence(fault.sequence), executor);
       const accepted = await run();

@@ -10,7 +10,7 @@ import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants, recordOverdue } from "./model/invariants";
-import { knownFaults } from "./model/known-faults";
+import { knownFaults, knownLimits } from "./model/known-faults";
 import { lineageInvariants } from "./model/lineage";
 import { ownershipInvariants } from "./model/ownership";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
@@ -20,7 +20,6 @@ import {
   changedOwner,
   declarationsFor,
   partsOf,
-  isAccountOf,
   isConclusive,
   isFullUpdate,
   isLeftInGoneStore,
@@ -93,12 +92,8 @@ export class InvariantChecker {
     const keyLocations = this.keyLocations(stack, stateAfter, secrets);
     const { before, after } = await this.#observe(stack.name, secrets);
     // Pulumi cannot record that a delete may have succeeded, so the run must say so.
-    for (const [, name = ""] of result.output.matchAll(
-      /warning: access (\S+): The key may already be revoked/g,
-    )) {
-      for (const key of this.#keys.values())
-        if (command.outage?.losesReply && isAccountOf(key.accessKeyId, name)) key.isDeleted = true;
-    }
+    for (const key of this.#keys.values())
+      if (knownLimits.revokeMayHaveSucceeded.explains(command, result, key)) key.isDeleted = true;
     for (const key of this.#keys.values()) {
       const own = `${key.accessKeyId} ${key.secretAccessKey}`;
       if (keys?.ended.some(({ login, isReissued }) => isReissued && login === own)) key.isReissued = true;

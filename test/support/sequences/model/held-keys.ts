@@ -203,15 +203,6 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   if (overlapHours === 0 && !wasInSecret && waitingAccounts(run.stack.state).includes(accountOf(key.login)))
     return "despite overlapHours: 0";
   const isLeaked = isTriggered(run, key) || (isJustReplaced && mustEnd(run, key));
-  // A known limit: a waiting key is checked before the update can start or repair a rollout.
-  const restartWorkloads = restarts !== "never";
-  const isUnfinished = run.stack.state.some(({ isComplete }) => !isComplete);
-  const awaitsRollout = holding(events.holdersBefore).some(({ kind, isLeaving }) =>
-    isLeaving
-      ? !isLeaked && (kind === "annotated" || restartWorkloads)
-      : isUnfinished && (kind === "annotated" || restartWorkloads),
-  );
-  if (awaitsRollout && waitingAccounts(run.stack.state).includes(accountOf(key.login))) return undefined;
   if (whenInUse === undefined ? isLeaked : whenInUse === "revoke") return "although it had to be revoked";
   if (run.command.failsPodLists) return undefined;
   const holders = holding([...events.holdersBefore, ...events.holdersAfter]);

@@ -18,16 +18,10 @@ import {
   type Program,
 } from "./program";
 import { allNamesWithGap, announcedGaps } from "./gaps";
-import { knownFaults } from "./known-faults";
+import { knownFaults, knownLimits } from "./known-faults";
 import { mayUse } from "./ownership";
 import { covers, rightsOf } from "./rights";
-import {
-  changesIdentity,
-  isDeletedUnderEarlierPolicy,
-  isForcedOnPurpose,
-  mayBeReplaced,
-  successorOf,
-} from "./replacements";
+import { changesIdentity, isForcedOnPurpose, mayBeReplaced, successorOf } from "./replacements";
 import {
   addressOf,
   changedOwner,
@@ -191,10 +185,13 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       const survives = stateAfter.some((each) => each.isComplete && each.outputs["uid"] === outputs["uid"]);
       if (!survives) yield `${urn} was deleted`;
     }
-    // A known limit: after a failed replacement, a change from `Delete` to `Retain` can delete the access first.
-    const isRolling =
-      stack.program.hasAllDrivers && stack.inForce.length === 1 && !programsOf(run).some(hasClaims);
-    if (isRolling && result.output.includes("[AccessInterrupted]")) yield "a move revokes a key first";
+    const isRolling = stack.program.hasAllDrivers && !programsOf(run).some(hasClaims);
+    if (
+      isRolling &&
+      result.output.includes("[AccessInterrupted]") &&
+      !knownLimits.gapAfterFailedReplacement.explains(run)
+    )
+      yield "a move revokes a key first";
     const interrupted = allNamesWithGap(run);
     for (const name of announcedGaps(run))
       if (!interrupted.includes(name)) yield `the key of ${name} is revoked before the next one is granted`;
@@ -323,8 +320,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
       const isRequested = command.replace === later.slot && command.role === undefined;
       const isAllowed =
         !earlier.protectData && (changesIdentity(earlier, later) || isForcedOnPurpose(run, later));
-      if (isDeletedUnderEarlierPolicy(run, earlier, later)) return true;
-      return (isRequested || isAllowed) && later.policy === "Delete";
+      if ((isRequested || isAllowed) && later.policy === "Delete") return true;
+      return knownLimits.policyArrivesLate.explains(run, earlier, later);
     }
     if (command.command === "destroy") {
       const declared = command.runProgram
@@ -332,7 +329,8 @@ function asksForDeletion(run: Run, address: Address): boolean {
         : undefined;
       return declared?.policy !== "Retain";
     }
-    if (losesAdopterWithOwner(run, address, programs)) return false;
+    if (losesAdopterWithOwner(run, address, programs) && !knownLimits.optionHidesFormerAdopter.explains(run))
+      return false;
     // A resource that had adopted the bucket, and that an earlier update has given one of its own, no longer uses it.
     const current = stack.state.filter(
       ({ isComplete, outputs }) => isComplete || !outputs["existingBucketId"],
@@ -344,9 +342,7 @@ function asksForDeletion(run: Run, address: Address): boolean {
 
 /** True if the program moves an adopter away from the bucket, and no earlier program has done so and kept the owner. */
 function losesAdopterWithOwner(run: Run, address: Address, programs: readonly Program[]): boolean {
-  const { stack, command } = run;
-  // Both hide the adopter's earlier inputs from the provider.
-  if (command.target !== undefined || command.replace !== undefined) return false;
+  const { stack } = run;
   return programs
     .map((program) => declarationsFor(address, [program], stack.state))
     .filter((users) => users.some(owns))

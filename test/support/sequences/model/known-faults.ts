@@ -1,20 +1,29 @@
-// Every exemption that lets a run lose an object, widen access, or forget or end a key. Each names its entry
-// in docs/known-faults.md, and has a sequence that fails without it. known-faults.test.ts checks both.
+// Every exemption that lets a run lose an object, widen access, or forget or end a key. Each names the place where the
+// manual describes it, and has a sequence that fails without it. known-faults.test.ts checks both.
 import { isDeepStrictEqual } from "node:util";
+import { decodeState } from "../../../../provider/pulumi/state-properties";
 import type { BucketView } from "../stores/test-store";
 import { elements } from "../stores/xml";
-import type { BucketSpec } from "./program";
-import { isDisposable, wasDeclaredBeforeFailure } from "./replacements";
+import { type BucketSpec, continues } from "./program";
+import { isDisposable, wasDeclaredBeforeFailure, isForcedOnPurpose } from "./replacements";
 import { covers } from "./rights";
-import { declarationsFor, partsOf, type Address, type Key, type Run } from "./world";
+import { declarationsFor, partsOf, type Address, type Key, type Run, isAccountOf } from "./world";
 
-interface KnownFault {
-  /** The bold sentence that starts the entry. */
-  readonly entry: string;
+interface Exemption {
   /** A sequence that shows the fault on fake stores. */
   readonly sequence: string;
   /** True if this fault explains what an invariant has found. */
   readonly explains: (...facts: never[]) => boolean;
+}
+
+interface KnownFault extends Exemption {
+  /** The bold sentence that starts the entry in docs/known-faults.md. */
+  readonly entry: string;
+}
+
+interface KnownLimit extends Exemption {
+  /** The page and the section. */
+  readonly page: string;
 }
 
 export const knownFaults = {
@@ -146,6 +155,126 @@ export const knownFaults = {
       declarationsFor(address, run.stack.inForce.slice(1), run.stack.state).some(isDisposable),
   },
 } satisfies Record<string, KnownFault>;
+
+/** The limits that the manual describes with their feature. */
+export const knownLimits = {
+  /** Without a preview, Pulumi deletes a bucket along with its `replaceWith` before it sends a new policy. */
+  policyArrivesLate: {
+    page: "docs/deletion-reference.md#limits-of-protectdata",
+    sequence: `minio minio
+      staging add slot=a bucket=photos delete=emptying unprotected; staging add slot=b delete=emptying unprotected
+      staging replace-with slot=b of=a; staging up
+      staging change-parameter slot=a parameter=unversioned; staging toggle-policy slot=b; staging up skip-preview`,
+    explains(run: Run, earlier: BucketSpec, later: BucketSpec) {
+      const isLinked = isDisposable(earlier) && earlier.replaceWith !== undefined;
+      return isLinked && run.command.skipPreview === true && isForcedOnPurpose(run, later);
+    },
+  },
+
+  /** Removing an explicit name keeps it. The revert, or an earlier attempt at it, must print the name to set. */
+  revertKeepsExplicitName: {
+    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
+    sequence: `minio minio
+      staging add slot=a app; staging up
+      staging change-bucket slot=a bucket=photos; staging up-failing-rollout`,
+    explains(run: Run, address: Address) {
+      const [, bucket] = partsOf(address);
+      const attempts = run.reverts?.failed.filter(({ reverts }) => reverts !== undefined) ?? [];
+      return [run, ...attempts].some(({ result }) =>
+        ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`)),
+      );
+    },
+  },
+
+  /** No state has the generated name of a removed claim. The update or its revert must name the retained bucket. */
+  revertOfRemovedClaim: {
+    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
+    sequence: `minio minio
+      staging add slot=b; staging add-claim slot=a access=rw; staging up
+      staging remove slot=a; staging remove slot=b; staging up-failing-step at=2 of=bucket on=delete then=revert`,
+    explains(run: Run, address: Address) {
+      const { stack, reverts } = run;
+      const { failed = [], state = [] } = reverts ?? {};
+      return (
+        [...failed, run].some(({ result }) =>
+          result.output.includes(`Retained bucket ${partsOf(address)[1]} `),
+        ) &&
+        declarationsFor(address, stack.inForce.slice(0, 1), state).some(
+          (bucket) =>
+            bucket.bucket === undefined &&
+            bucket.isClaim === true &&
+            stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
+        )
+      );
+    },
+  },
+
+  /** Nothing leads back to a replaced bucket whose explicit name was removed earlier. The revert must print its ID. */
+  revertLosesKeptName: {
+    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
+    sequence: `minio minio
+      staging declare-drivers; staging add slot=a unprotected app delete; staging set-rotation of=a wait=0; staging up-once
+      staging start-pods of=a kind=annotated; staging change-bucket slot=a bucket=logs; staging up
+      staging change-driver slot=a to=next copy; staging up-without-store store=second`,
+    explains({ stack, reverts, result }: Run, address: Address) {
+      const [, name] = partsOf(address);
+      const { state = [] } = reverts ?? {};
+      return (
+        result.output.includes(`To use it again, set existingBucketId: "${name}"`) &&
+        state.some(
+          ({ outputs }) => outputs["name"] === name && decodeState(outputs)["nameComputed"] === false,
+        ) &&
+        declarationsFor(address, stack.inForce.slice(0, 1), state).some(({ bucket }) => bucket === undefined)
+      );
+    },
+  },
+
+  /** Nothing is left of a renamed component that shows the first name of its Secret. The run must print that name. */
+  revertLosesSecretName: {
+    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
+    sequence: `minio minio
+      staging add slot=b; staging add slot=a app delete=emptying; staging up; staging rename slot=a alias; staging up
+      staging remove slot=a; staging remove slot=b; staging up-failing-step at=2 of=bucket on=delete then=revert`,
+    explains({ result, stack }: Run, path: string) {
+      const [, name = ""] = path.split("/");
+      const isGone = !stack.state.some(({ outputs }) => decodeState(outputs)["logicalName"] === name);
+      const warning = new RegExp(`warning: .*\\[NameRequired\\].* secretName: "${name}"`);
+      return isGone && warning.test(result.output);
+    },
+  },
+
+  /** The reply to a revoke was lost, so the state keeps a key that may be dead. The run must warn of that. */
+  revokeMayHaveSucceeded: {
+    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
+    sequence: `minio minio
+      staging add slot=a access=rw; staging up; staging remove slot=a; staging up-in-outage at=1 lost-reply then=revert`,
+    explains({ outage }: Run["command"], { output }: Run["result"], key: Key) {
+      const warnings = [...output.matchAll(/access (\S+): The key may already be revoked/g)];
+      return (
+        outage?.losesReply === true && warnings.some(([, name = ""]) => isAccountOf(key.accessKeyId, name))
+      );
+    },
+  },
+
+  /** After a failed replacement, the next one can delete the access first. The run warns of that. */
+  gapAfterFailedReplacement: {
+    page: "docs/rotation-reference.md#other-edits-that-replace-a-key",
+    sequence: `minio minio
+      staging declare-drivers; staging add slot=a unprotected app bucket=photos delete=emptying; staging up-once
+      staging change-driver slot=a to=next; staging up-in-outage at=1 lost-reply then=edit
+      staging change-driver slot=a to=first; staging up-without-store store=first`,
+    explains: ({ stack }: Run) => stack.inForce.length > 1,
+  },
+
+  /** `--target` and `--replace` hide from the provider that a resource has adopted the bucket until this update. */
+  optionHidesFormerAdopter: {
+    page: "docs/deletion-reference.md#when-data-in-use-can-be-deleted",
+    sequence: `minio minio
+      staging add slot=a delete=emptying; staging share slot=c of=a; staging up
+      staging remove slot=a; staging add slot=c bucket=photos; staging up-replace slot=c`,
+    explains: ({ command }: Run) => command.target !== undefined || command.replace !== undefined,
+  },
+} satisfies Record<string, KnownLimit>;
 
 /** True if the change adds no rule, lock, notification, policy or ownership record, and ends no object, versioning or Deny. */
 function isHarmless(before: BucketView, after: BucketView): boolean {

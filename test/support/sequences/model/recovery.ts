@@ -1,6 +1,5 @@
-import { decodeState } from "../../../../provider/pulumi/state-properties";
-import { knownFaults } from "./known-faults";
-import { continues, declaredSettings } from "./program";
+import { knownFaults, knownLimits } from "./known-faults";
+import { declaredSettings } from "./program";
 import { isResetByRevert } from "./replacements";
 import { hazardsOf } from "./settings";
 import {
@@ -30,7 +29,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
     for (const path of reverts.before.secrets.keys()) {
       if (
         !after.secrets.has(path) &&
-        (before.secrets.has(path) || (isComplete && !isAskedForName(run, path)))
+        (before.secrets.has(path) || (isComplete && !knownLimits.revertLosesSecretName.explains(run, path)))
       )
         yield `the Secret ${path} is gone`;
     }
@@ -41,10 +40,10 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
       for (const address of Object.keys(reverts.before.rights.get(key) ?? {}) as Address[]) {
         if (key.lostBuckets.has(address) || reverts.failed.some((failed) => wasLost(address, failed)))
           continue;
-        // A known limit: removing an explicit name keeps it, so the user is told how to return to a generated one.
-        if (adviceNamesBucket(run, address)) continue;
-        if (mustBeAdopted(run, address) || losesKeptName(run, address)) continue;
-        if (now === undefined || after.rights.get(now.key)?.[address] === undefined)
+        if (now !== undefined && after.rights.get(now.key)?.[address] !== undefined) continue;
+        const { revertKeepsExplicitName, revertOfRemovedClaim, revertLosesKeptName } = knownLimits;
+        const limits = [revertKeepsExplicitName, revertOfRemovedClaim, revertLosesKeptName];
+        if (!limits.some((limit) => limit.explains(run, address)))
           yield `the ${place} of ${access} no longer has a key for ${address}`;
       }
     }
@@ -100,48 +99,6 @@ function mayBeDeletedByRevert(run: Run, address: Address): boolean {
   return isResetByRevert(run, address) || knownFaults.revertOfTakeover.explains(run, address);
 }
 
-/**
- * A known limit: the failed update removed a claim, so no state has its generated name. That update
- * or its revert must have named the retained bucket.
- */
-function mustBeAdopted(run: Run, address: Address): boolean {
-  const { stack, reverts } = run;
-  const { failed = [], state = [] } = reverts ?? {};
-  return (
-    [...failed, run].some(({ result }) =>
-      result.output.includes(`Retained bucket ${partsOf(address)[1]} `),
-    ) &&
-    declarationsFor(address, stack.inForce.slice(0, 1), state).some(
-      (bucket) =>
-        bucket.bucket === undefined &&
-        bucket.isClaim === true &&
-        stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
-    )
-  );
-}
-
-/**
- * A known limit: the failed update replaced a bucket whose explicit name the program had removed earlier, so neither the
- * program nor the state leads back to it. The revert must print the input that does.
- */
-function losesKeptName({ stack, reverts, result }: Run, address: Address): boolean {
-  const [, name] = partsOf(address);
-  const { state = [] } = reverts ?? {};
-  return (
-    result.output.includes(`To use it again, set existingBucketId: "${name}"`) &&
-    state.some(({ outputs }) => outputs["name"] === name && decodeState(outputs)["nameComputed"] === false) &&
-    declarationsFor(address, stack.inForce.slice(0, 1), state).some(({ bucket }) => bucket === undefined)
-  );
-}
-
-/** Nothing is left of a renamed component that shows the first name of its Secret, and the run has named it. */
-function isAskedForName({ result, stack }: Run, path: string): boolean {
-  const [, name = ""] = path.split("/");
-  const isGone = !stack.state.some(({ outputs }) => decodeState(outputs)["logicalName"] === name);
-  const warning = new RegExp(`warning: .*\\[NameRequired\\].* secretName: "${name}"`);
-  return isGone && warning.test(result.output);
-}
-
 /** Remembers the hazards that the run put in force, and forgets those that are gone or were named as left over. */
 export function recordHazards(run: Run): void {
   const { stack, before, after } = run;
@@ -172,13 +129,4 @@ function declaredHazards({ stack, command, stateAfter }: Run, address: Address):
       ...(exposes ? ["public access"] : []),
       ...expires.map((object) => `the expiry of ${object}`),
     ]);
-}
-
-/** True if the revert, or an earlier attempt at it, advises setting `name` or `bucketName` to the name of this bucket. */
-function adviceNamesBucket(run: Run, address: Address): boolean {
-  const [, bucket] = partsOf(address);
-  const attempts = run.reverts?.failed.filter(({ reverts }) => reverts !== undefined) ?? [];
-  return [run, ...attempts].some(({ result }) =>
-    ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`)),
-  );
 }

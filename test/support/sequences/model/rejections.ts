@@ -156,7 +156,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "--target or --run-program skips an AppBucket that changes between a key and a role": {
-    error: /\[InvalidSecretContent\] .*without --target/,
+    error: /\[InvalidSecretContent\] .*--target/,
     applies: (run) => {
       const roles = (bucket: BucketSpec) =>
         accessesOf(bucket).map((each) => each.serviceAccount !== undefined);

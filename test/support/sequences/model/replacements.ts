@@ -76,12 +76,6 @@ export function isForcedOnPurpose(run: Run, bucket: BucketSpec): boolean {
   );
 }
 
-/** Without a preview, Pulumi deletes the bucket along with its dependency before it sends a new policy. */
-export function isDeletedUnderEarlierPolicy(run: Run, earlier: BucketSpec, later: BucketSpec): boolean {
-  const isLinked = isDisposable(earlier) && earlier.replaceWith !== undefined;
-  return isLinked && run.command.skipPreview === true && isForcedOnPurpose(run, later);
-}
-
 /** Without `emptyOnDelete` such a revert stops, and its advice must keep the data. */
 export function isResetByRevert(run: Run, address: Address): boolean {
   return (
