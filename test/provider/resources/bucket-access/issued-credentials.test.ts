@@ -274,7 +274,7 @@ describe("the credentials that a driver of cosi-2020-07 issues", () => {
     });
 
     function fakeCluster() {
-      const clientWithoutSecret = { getWithWriteTime: () => Promise.resolve(undefined) };
+      const clientWithoutSecret = { lastLength: () => 0, getWithWriteTime: () => Promise.resolve(undefined) };
       mock.method(ctx.clusters, "connect", () => Promise.resolve(clientWithoutSecret));
     }
 
