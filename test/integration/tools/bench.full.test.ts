@@ -10,9 +10,10 @@ import { Cluster } from "../../support/kubernetes/cluster";
 
 /** Limits per bucket with its key and Secret. Only the benchmark measures time. */
 const limits = [
-  { program: "claims", resources: 11, stateBytes: 36_000, requests: 22, secretWrites: 2 },
-  // The second request reads the Secret before the grant, so that no key in use is ended.
-  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2, secretWrites: 1 },
+  { program: "claims", resources: 11, stateBytes: 36_000, requests: 22, secretWrites: 2, dryRuns: 0 },
+  // The second request reads the Secret before the grant, so that no key in use is ended. One dry run for all
+  // buckets reads the API server's clock.
+  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2, secretWrites: 1, dryRuns: 1 },
 ] as const;
 
 /** The size of a state without the SDK's stack traces, whose length depends on the path of the checkout. */
@@ -48,7 +49,10 @@ describe("the cost of a bucket with its key and Secret", function () {
         const writesSoFar = () => requestsSoFar(parts.api, ["GET", "LIST", "WATCH"]);
         const formerWrites = await writesSoFar();
         await runStep(stack, parts, "up", { BENCH_SIZE: "2" });
-        assert.equal(requestsBetween(formerWrites, await writesSoFar())["secrets"], most.secretWrites);
+        assert.equal(
+          requestsBetween(formerWrites, await writesSoFar())["secrets"],
+          most.secretWrites + most.dryRuns,
+        );
         const { resources, text } = await stack.state();
         const added = resources.length - before.resources.length;
         assert.ok(added <= most.resources, `${added} resources`);
@@ -95,7 +99,7 @@ describe("the cost of a bucket with its key and Secret", function () {
     assert.equal(samples.length, 8);
     for (const { program, command, rpcs, requests, byRole } of samples) {
       assert.ok(byRole["provider host"].peakMegabytes > 0);
-      const most = limits.find((limit) => limit.program === program)?.requests;
+      const most = limits.find((limit) => limit.program === program);
       if (command === "preview" || most === undefined) {
         assert.deepEqual(rpcs, {});
         continue;
@@ -106,7 +110,10 @@ describe("the cost of a bucket with its key and Secret", function () {
       );
       const written = program === "claims" ? counts : counts.slice(0, 1);
       assert.ok(Math.min(...written) >= n, JSON.stringify(requests));
-      assert.ok(counts.reduce((sum, count) => sum + count) <= most * n, JSON.stringify(requests));
+      assert.ok(
+        counts.reduce((sum, count) => sum + count) <= most.requests * n + most.dryRuns,
+        JSON.stringify(requests),
+      );
     }
   });
 });
