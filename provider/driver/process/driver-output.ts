@@ -6,6 +6,7 @@ import { credentialsAdvice } from "./credential-source";
 import { postgresSource } from "./postgres-environment";
 import { s3Source } from "./s3-environment";
 import { commandOf, type ConnectionSettings } from "../settings";
+import { exitStatus } from "./last-lines";
 
 /** The output of a child driver, which is its only log. */
 export interface DriverOutput {
@@ -73,7 +74,7 @@ export function outputOf(
 export function withCauseFirst(report: string): string {
   const [exit = "", ...lines] = report.split("\n");
   const cause =
-    lines.length === 1 || exit.endsWith(`exit status ${invalidConfigStatus}`) ? lines.pop() : undefined;
+    lines.length === 1 || exit.endsWith(exitStatus(invalidConfigStatus)) ? lines.pop() : undefined;
   return cause === undefined ? report : [`${cause} (${exit})`, ...lines].join("\n");
 }
 

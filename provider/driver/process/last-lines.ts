@@ -23,3 +23,8 @@ export class LastLines {
       .slice(-keptLines);
   }
 }
+
+/** How the report of an exit, which precedes these lines, names the status. */
+export function exitStatus(code: number | null): string {
+  return `exit status ${code ?? "unknown"}`;
+}

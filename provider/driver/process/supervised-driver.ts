@@ -9,7 +9,7 @@ import { canonical } from "../../util/values";
 import { parseSocketEndpoint, type SocketEndpoint } from "../connect/endpoint";
 import { terminateGroup, type DriverGroup } from "../../util/process-group";
 import { engineAddress } from "../../util/host-process";
-import { linesCommand } from "./last-lines";
+import { exitStatus, linesCommand } from "./last-lines";
 import type { StartRequest } from "./supervisor";
 import { readEvents } from "./supervisor-events";
 import { CosiError } from "../../util/errors";
@@ -144,7 +144,7 @@ async function start(
         return;
       }
       if (end === undefined) {
-        end = `its supervisor exited with ${signal ?? `exit status ${code ?? "unknown"}`}, so it was stopped`;
+        end = `its supervisor exited with ${signal ?? exitStatus(code)}, so it was stopped`;
         forget(end);
       }
       resolve(stopOrphan(group));

@@ -14,7 +14,7 @@ import * as readline from "node:readline";
 import { errorText } from "../../util/error-text";
 import { terminationGraceMs, signalGroup, type DriverGroup } from "../../util/process-group";
 import { mapValues } from "../../util/values";
-import { linesCommand, LastLines } from "./last-lines";
+import { exitStatus, linesCommand, LastLines } from "./last-lines";
 import { watchEngine } from "../../util/host-process";
 import { createSocketPath } from "../connect/endpoint";
 
@@ -104,7 +104,7 @@ function supervise(request: StartRequest, socket: string): () => string[] {
       // Kill any processes that the driver left behind.
       signalGroup(driver.pid, "SIGKILL");
       if (unexpected) {
-        const how = signal === null ? `exit status ${code ?? "unknown"}` : `signal ${signal}`;
+        const how = signal === null ? exitStatus(code) : `signal ${signal}`;
         report({ event: "exited", how, lastLines: lastLines() });
       }
       exit();
