@@ -1,5 +1,6 @@
 import type { Readable } from "node:stream";
 import { buffer } from "node:stream/consumers";
+import { pRetry } from "../../../gen/libraries";
 import { isRecord, tryParseRecord } from "../../../provider/util/values";
 import { warnCaller } from "../../common/calls/call-warnings";
 import { DriverError } from "../../common/driver-error";
@@ -58,7 +59,7 @@ export class AdminApi {
     private readonly errorFormat: ErrorFormat = "json",
   ) {}
 
-  /** Sends a request once. Returns the parsed response, or undefined if it is empty. */
+  /** Sends a write once, and a read again if its connection is reset. Returns the parsed response, or undefined if it is empty. */
   async call(
     request: AdminRequest,
     decode: (body: Buffer) => string | Promise<string> = String,
@@ -98,7 +99,12 @@ export class AdminApi {
 
   #send(request: AdminRequest, accept: (status: number) => boolean): Promise<AdminResponse> {
     return traced(this.log, `${request.method} ${request.path}`, this.endpoint, async () => {
-      const response = await this.#sendAtStoreTime(request);
+      // A store or a proxy can close an idle connection just as a request takes it.
+      const response = await pRetry(() => this.#sendAtStoreTime(request), {
+        retries: request.method === "GET" ? 2 : 0,
+        minTimeout: 50,
+        shouldRetry: ({ error }) => member(error, "code") === "ECONNRESET",
+      });
       if (!accept(response.status))
         throw new AdminError(response.status, String(response.received), this.errorFormat);
       return response;

@@ -62,7 +62,8 @@ describe("the statements of pulumi-cosi status, with a simulated engine", () => 
       });
       for (const Key of ["a", "in/b"])
         await (await application()).putObject({ Bucket: bucket(), Key, Body: "data" });
-      const { verdict, of } = await status();
+      const { verdict, failures, of } = await status();
+      assert.deepEqual(failures, []);
       assert.deepEqual(
         [verdict, ...["inbox", "narrow"].map((access) => methodsOf(of(access), "rights"))],
         ["0", "read from the store: write, delete", "tried: list, read; read from the store: write"],

@@ -71,7 +71,10 @@ export function useStatusStack(name: StoreName) {
     const codes = [...accesses].flatMap(([access, { findings }]) =>
       findings.map(({ code }) => `${access}:${code}`),
     );
-    return { verdict: [result.code, ...codes].join(" "), of, ...of("app") };
+    const failures = [...accesses.values()].flatMap(({ unchecked }) =>
+      unchecked.filter(({ failed }) => failed),
+    );
+    return { verdict: [result.code, ...codes].join(" "), failures, of, ...of("app") };
   }
 
   async function outputsOf(resource: string) {

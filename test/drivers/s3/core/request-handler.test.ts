@@ -3,7 +3,10 @@ import { DeleteObjectsCommand, HeadBucketCommand, S3Client } from "@aws-sdk/clie
 import { status } from "@grpc/grpc-js";
 import assert from "node:assert/strict";
 import { createHash } from "node:crypto";
+import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { createLog } from "../../../../drivers/common/log";
 import { AdminApi } from "../../../../drivers/s3/backends/admin-api";
@@ -32,6 +35,25 @@ describe("requests of the S3 driver", () => {
     const [headers = {}] = fake.headers;
     assert.equal(headers["content-md5"], md5.digest("base64"));
     assert.match(headers.authorization ?? "", /SignedHeaders=\S*content-md5/);
+  });
+
+  it("to an admin API are repeated after a reset connection if they read, but not if they write", async () => {
+    const methods: unknown[] = [];
+    const fakeApi = createServer((request, response) => {
+      if (methods.push(request.method) % 2 === 1) response.destroy();
+      else response.end("{}");
+    });
+    await once(fakeApi.listen(0, "127.0.0.1"), "listening");
+    try {
+      const endpoint = `http://127.0.0.1:${(fakeApi.address() as AddressInfo).port}`;
+      const store = connectStore(fakeStoreConfig(endpoint), createLog("error"));
+      const admin = new AdminApi(store, endpoint, "sigv4", createLog("error"));
+      assert.deepEqual(await admin.call({ method: "GET", path: "/admin/quota" }), {});
+      await assert.rejects(admin.call({ method: "PUT", path: "/admin/quota" }));
+      assert.deepEqual(methods, ["GET", "GET", "PUT"]);
+    } finally {
+      fakeApi.close();
+    }
   });
 
   it("sign no header that a proxy may drop, also in a retry, and still have their length", async () => {
