@@ -9,7 +9,7 @@ describe("the platform package example", function () {
 
   it("passes its own tests using only mocks", async () => {
     const printed = await npm(["test"], example);
-    assert.match(printed, /6 passing/);
+    assert.match(printed, /7 passing/);
     assert.doesNotMatch(printed, /failing/);
   });
 });

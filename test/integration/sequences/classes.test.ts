@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { step, type Step } from "../../../provider/util/errors";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { SequenceHarness } from "../../support/sequences/harness";
@@ -41,11 +42,15 @@ describe("the classes of a sequence's findings", function () {
   }
 
   const replacingOutput =
-    (pattern: RegExp, text: string) =>
+    (pattern: RegExp, text: string, steps: readonly Step[] = []) =>
     (stack: Stack): Stack["run"] =>
     async (invocation) => {
       const result = await stack.run(invocation);
-      return { ...result, output: result.output.replace(pattern, text) };
+      return {
+        ...result,
+        output: result.output.replace(pattern, text),
+        steps: [...result.steps, ...steps],
+      };
     };
 
   it("has a safe stop if the advice ends in a successful update", async () => {
@@ -55,19 +60,19 @@ describe("the classes of a sequence's findings", function () {
   });
 
   it("has a dead end if the advice does not help", async () => {
-    const useless = replacingOutput(
-      /(\[BucketAlreadyExists\]).*/,
-      "$1 Run `pulumi up --refresh` to issue new credentials.",
-    );
+    const advice = step("Run `pulumi up --refresh` to issue new credentials.", { do: "refresh" });
+    const useless = replacingOutput(/(\[BucketAlreadyExists\]).*/, `$1 ${advice.text}`, [advice]);
     assert.deepEqual(await findings(takenName, useless), [
       "dead end: the advice of BucketAlreadyExists does not help",
     ]);
   });
 
   it("has a dead end if the advice loses data", async () => {
+    const advice = step("Remove its objects in the store and delete again.", { do: "emptyBucket" });
     const harmful = replacingOutput(
       /(\[DataProtected\] The bucket \S+).*/,
-      "$1 is not empty; remove them in the store and delete again.",
+      `$1 is not empty. ${advice.text}`,
+      [advice],
     );
     assert.deepEqual(await findings(protectedData, harmful), [
       "dead end: the advice of DataProtected does harm: no object is lost unless its owner asked for that",
