@@ -8,8 +8,9 @@ import type { EmptyData, MoveNotes, NewData, Outline, SecretName } from "../run/
 import type { DataGraph, SecretUse, StoredData } from "../run/stored-data";
 import { aliasInError, type FormerName } from "../util/alias-option";
 import { CosiError, revert, step } from "../util/errors";
+import { select } from "../util/select";
 import { childUrn, describeUrn, splitUrn } from "../util/type-token";
-import { containsUnknown, isUnknown } from "../util/values";
+import { containsUnknown, isUnknown, readRecord, sameValue } from "../util/values";
 
 /** What shows that an application would move to new data. */
 export type Evidence = Partial<Pick<Outline, "consumers" | "secrets">>;
@@ -93,7 +94,10 @@ function movesOfSecret(graph: DataGraph, data: NewData, { namespace = data.names
     .flatMap((use) => use.data.map((old) => ({ old, user: `Secret ${pathOf({ namespace, name })}` })));
 }
 
-function isOtherCluster({ outputs }: SecretUse, cluster: KubernetesTarget | null | undefined): boolean {
+function isOtherCluster(
+  { outputs }: Pick<SecretUse, "outputs">,
+  cluster: KubernetesTarget | null | undefined,
+): boolean {
   if (!cluster) return false;
   const { clusterUid, settings } = storedCluster(outputs);
   if (clusterUid !== null && typeof cluster.clusterUid === "string" && !isUnknown(cluster.clusterUid))
@@ -111,11 +115,20 @@ function wouldLeave(ctx: RunContext, graph: DataGraph, data: NewData, old: Store
   // The program may still declare it, later in this run.
   if (old.notes.isLate === true && data.outline.isLate !== true) return false;
   const { name, seed = old.seed } = data;
-  const isSameData = name === old.name && seed === old.seed;
+  const isSameData = (name === old.name && seed === old.seed) || isSameClaim(data, old);
   if (isSameData || isUnknown(name) || (typeof name === "string" && old.notes.left?.includes(name)))
     return false;
   const action = removalOf(ctx, old);
   return action === "reject" || (action === "retain" && !isAccepted(ctx, graph, data, old));
+}
+
+/** An alias leaves a claim's first component in its annotation, so the revert of that rename gets the same claim again. */
+function isSameClaim({ claim, namespace, cluster }: NewData, { stored }: StoredData): boolean {
+  const outputs = readRecord(stored);
+  const place = select(outputs, ["name", "resource", "namespace"]);
+  return (
+    claim !== undefined && sameValue(place, { ...claim, namespace }) && !isOtherCluster({ outputs }, cluster)
+  );
 }
 
 /** A move is a replacement that the program has not declared as one, so `protectData` applies. */

@@ -41,6 +41,8 @@ export interface EmptyData {
   /** The namespace of its claim. */
   readonly namespace?: string | undefined;
   readonly cluster?: KubernetesTarget | null | undefined;
+  /** In controller mode, the name of its claim and the component that its ownership annotation would name. */
+  readonly claim?: { readonly name: string; readonly resource: string };
   /** The Secret that the resource itself names. */
   readonly secretName?: string;
   /** The edit with which the resource adopts existing data instead, as an instruction. */

@@ -348,6 +348,7 @@ export function emptyDataOf(
     name: stringAt(spec, "bucketName"),
     namespace,
     cluster,
+    claim: { name, resource: inputs.resource },
     ...(kind !== bucketClaimKind && { secretName: name }),
     adoption: (id) => bucket.adoption(id, "createFirst"),
   };

@@ -247,6 +247,21 @@ describe("the check of new data [DATA-019]", () => {
     assert.deepEqual([idle.error, idle.log], [undefined, []]);
   });
 
+  it("passes the return to a claim whose annotation names the new resource, in the same place", async () => {
+    const claim = { name: "pictures", resource: app("pictures") };
+    const after = (changes: object, data = {}) =>
+      errorOf({
+        ...withPhotos({
+          bucket: { ...claim, namespace: "shop", kubernetes: { clusterUid: "east" }, ...changes },
+        }),
+        data: { claim, namespace: "shop", ...data },
+      });
+    assert.equal(await after({}), "");
+    for (const changes of [{ resource: app("photos") }, { name: "photos" }, { namespace: "other" }])
+      assert.match(await after(changes), /DataLeftBehind/);
+    assert.match(await after({}, { cluster: { clusterUid: "west" } }), /DataLeftBehind/);
+  });
+
   it("leaves the consumers to the plugin only if other data may be left, and advises a revert in an update", async () => {
     const outline = { consumers: [], isInPlugin: true, declared: fingerprint("urn", app("logs")) };
     const idle = await check({ outline, state: stored("logs") });
