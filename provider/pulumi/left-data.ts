@@ -209,8 +209,6 @@ export interface EmptyReplacement {
   readonly old: readonly [string, ...unknown[]];
   /** The name of the new data, if it is known in advance. */
   readonly name: string | null | undefined;
-  /** The resource would adopt data of that name. */
-  readonly mayExist?: boolean;
   /** The resource's name in the program, followed by its name in the state. */
   readonly resourceNames: readonly [string, ...string[]];
   /** The edit with which the resource keeps its data through the change, as an instruction. */
@@ -221,11 +219,9 @@ export interface EmptyReplacement {
 export function rejectEmptyReplacement({ moves }: RunContext, replacement: EmptyReplacement): void {
   const { subject, noun, causes, old, name, resourceNames, adoption } = replacement;
   if (moves.wasLeft(name) || moves.leaveData.accepts(old, [name, ...resourceNames])) return;
-  const target =
-    replacement.mayExist === true ? `${name}, which is created empty unless it exists` : "a new, empty one";
   const isDistinct = typeof name === "string" && !isUnknown(name) && !old.includes(name);
   throw new CosiError("DataLeftBehind", [
-    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to ${target}. No data is copied.`,
+    `The change to ${causes.join(", ")} would move ${subject} from the ${noun} ${old[0]} to a new, empty one. No data is copied.`,
     revert(`To keep using the data, revert the change${adoption === undefined ? "" : `, or ${adoption}`}.`),
     moves.leaveData.advice(old[0], isDistinct ? name : resourceNames[0]),
   ]);

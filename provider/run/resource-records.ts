@@ -47,8 +47,6 @@ export interface ClaimWithNewData {
   readonly causes: readonly string[];
   /** The name of the new bucket, unless it is generated. */
   readonly name: string | undefined;
-  /** The claim would adopt a bucket of that name. */
-  readonly mayExist?: boolean;
   /** The claim's name in the program, followed by its name in the state. */
   readonly resourceNames: readonly [string, string];
 }

@@ -41,9 +41,8 @@ export function planNewData(
   if (empty === undefined || containsUnknown([news.namespace, news.name, news.storageClassName, empty.name]))
     return;
   const name = empty.name ?? undefined;
-  // Adoption creates a bucket that does not exist, so only a name that the claim has had is known to have data.
-  const had = [known.bucket, ...(olds.formerBuckets ?? []).map((former) => former.name)];
-  if (news.takesBucket && name !== undefined && had.includes(name)) return;
+  // An edit that turns adoption on names existing data. A claim that has long had it may be given any name.
+  if (news.takesBucket && (name === known.bucket || (name !== undefined && !olds.takesBucket))) return;
   const program = ctx.steps.of<ClaimInputs>(identifyChild("claim", olds)).inputs ?? news;
   const isSameClass = news.storageClassName === olds.storageClassName;
   const storageClass = program.storageClass ?? (isSameClass ? olds.storageClass : undefined);
@@ -56,11 +55,5 @@ export function planNewData(
   if (ctx.formerBuckets.mayReturn(buckets, next, { bucketName: name, policy })) return;
   const resourceNames = [splitUrn(program.resource)[1], splitUrn(olds.resource)[1]] as const;
   const subject = describeUrn(program.resource);
-  ctx.records.planNewData(objectBucketClaimKind.kind, olds, {
-    subject,
-    causes,
-    name,
-    resourceNames,
-    mayExist: news.takesBucket,
-  });
+  ctx.records.planNewData(objectBucketClaimKind.kind, olds, { subject, causes, name, resourceNames });
 }

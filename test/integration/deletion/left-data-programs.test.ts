@@ -169,14 +169,8 @@ new k8s.core.v1.ConfigMap("web", { metadata: { namespace: "staging", name: "web"
     assert.deepEqual(await objectsIn(await bucket()), []);
     await up(program("photos", "gold"));
     assert.equal(await bucket(), old);
-    const adopting = (bucketName = old) =>
-      program("photos", "silver", { bucketName, onExistingBucket: "adopt" });
-    const mistyped = await failingUp(adopting("mistyped"), { skipPreview: true });
-    assert.match(mistyped, /\[DataLeftBehind\].* to mistyped, which is created empty unless it exists/);
-    await up(adopting());
+    await up(program("photos", "silver", { bucketName: old, onExistingBucket: "adopt" }));
     assert.deepEqual(await objectsIn(await bucket()), seedObjects);
-    await up(adopting("mistyped"), { leaveData: printedMove(mistyped) });
-    assert.equal(await bucket(), "mistyped");
   });
 
   it("stops the move of a named database and its Driver into a component, and a new class of a request", async () => {
