@@ -11,9 +11,9 @@ import { Cluster } from "../../support/kubernetes/cluster";
 /** Limits per bucket with its key and Secret. Only the benchmark measures time. */
 const limits = [
   { program: "claims", resources: 11, stateBytes: 36_000, requests: 22, secretWrites: 2, dryRuns: 0 },
-  // The second request reads the Secret before the grant, so that no key in use is ended. One dry run for all
-  // buckets reads the API server's clock.
-  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 2, secretWrites: 1, dryRuns: 1 },
+  // The Secret is read before the grant, so that no key in use is ended, then because the fake driver's endpoint is a
+  // loopback address, and before the write, which may need a restart. One dry run for all reads the API server's clock.
+  { program: "app-buckets", resources: 4, stateBytes: 16_000, requests: 4, secretWrites: 1, dryRuns: 1 },
 ] as const;
 
 /** The size of a state without the SDK's stack traces, whose length depends on the path of the checkout. */
