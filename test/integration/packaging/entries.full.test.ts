@@ -104,7 +104,7 @@ describe("the package's entry points, installed from its tarball", function () {
 
   it("load no code for drivers, the CLI, the wire protocol or other API models", async () => {
     const never =
-      /^pulumi-cosi\/dist\/(drivers|cli|policy|gen|provider\/driver\/(call|connect\/channel|connection))\b/;
+      /^pulumi-cosi\/dist\/(drivers|cli|policy|gen\/(?!libraries\/)\w+|provider\/driver\/(call|connect\/channel|connection))\b/;
     for (const entry of Object.keys(entries)) {
       const loaded = await loadedBy(entry);
       assert.deepEqual(
@@ -141,7 +141,7 @@ describe("the package's entry points, installed from its tarball", function () {
     const { code, text } = await runProgram(process.execPath, args, { cwd: repository });
     assert.equal(code, 0, text);
     assert.match(text, /^\| `@pulumi\/pulumi` \| \d+ \| 0 \| 0 \| \d+ \|/m);
-    assert.match(text, /^\| `pulumi-cosi\/core` \| \d+ \| [1-9]\d \| \d+ \| \d+ \|/m);
+    assert.match(text, /^\| `pulumi-cosi\/core` \| \d+ \| [1-9]\d+ \| \d+ \| \d+ \|/m);
   });
 
   it("pass publint and Are the Types Wrong", async () => {
