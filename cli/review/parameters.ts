@@ -76,12 +76,16 @@ function withConfigOfClaim(step: PlannedStep, steps: readonly PlannedStep[]): Pl
   const { op, before, after } = step;
   if (
     op !== "update" ||
+    // Equivalent mutant: `before === undefined` to `false`, because an update has both states.
     before === undefined ||
+    // Equivalent mutant: `after === undefined` to `false`, because an update has both states.
     after === undefined ||
     !isUnknown(after.inputs["parameters"])
   )
     return step;
   const claim = claimOf(after, steps);
+  // Equivalent mutant: `claim.before === undefined` to `false`, because an update has both states.
+  // Equivalent mutant: `claim.after === undefined` to `false`, because an update has both states.
   if (claim?.op !== "update" || claim.before === undefined || claim.after === undefined) return step;
   const ofClass = readRecord(hiddenOrValue(knownProperties(claim.before), "storageClass.parameters"));
   const withConfig = (bucket: PlannedState, { inputs }: PlannedState): PlannedState => {
@@ -128,6 +132,7 @@ function effectOf(
   const previous =
     textIn(before, key) ?? (key === "bucketPolicy" && isRecord(after) && key in after ? "?" : "");
   if (value !== undefined && !isRisky(previous, value)) return [];
+  // Equivalent mutant: `value === undefined` to `true`, because unknown parameters have no value.
   if (value === undefined && isUnknown(after)) return [];
   const field = isHidden(after) ? "parameters" : `parameters.${key}`;
   const values =

@@ -68,7 +68,7 @@ export const targets: readonly Target[] = [
   guard("cli/review/former-adopters.ts"),
   ofReview("deletion", "data", "review", "protection", "deleted-with", "credentials"),
   ofReview("expiry", "settings", "parameters"),
-  ofReview("parameters", "parameters", "classes", "validation"),
+  ofReview("parameters", "parameters", "classes", "validation", "released-settings"),
   ofReview("settings", "settings", "classes"),
   guard("cli/review/switches.ts"),
   ofReview("other-providers", "other-providers"),

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { findingsOf, languages, step, unknownText } from "./steps";
+import { findingsOf, languages, step, unknownText, withStates } from "./steps";
 
 const bucketLifecycle = JSON.stringify({
   Rules: [{ Status: "Enabled", Filter: {}, Expiration: { Days: 7 } }],
@@ -46,6 +46,13 @@ describe("the review of a change of additionalConfig without configChange [OBC-0
     const hidden = bucket("[secret]", "[secret]");
     assert.ok(categories(claim("[secret]", "[secret]"), hidden).includes("data-loss"));
     assert.deepEqual(categories(hidden), []);
+  });
+
+  it("takes the bucket's own parameters if they are known, and otherwise only the claim's", () => {
+    assert.deepEqual(categories(claim({}, {}), bucket({}, expiring)), ["data-loss"]);
+    assert.ok(categories(claim({}, "[secret]"), bucket({}, unknownText)).includes("data-loss"));
+    const stored = withStates(bucket({}, unknownText), { before: { outputs: { parameters: denying } } });
+    assert.deepEqual(categories(claim({}, {}, denying), stored), []);
   });
 
   it("passes the removal of an expiry, a quota and a public policy, and of a Deny that the class keeps", () => {

@@ -3,6 +3,7 @@ import { checkData, rejectEmptyReplacement, rejectMove } from "../../../provider
 import { RunContext } from "../../../provider/run/context";
 import { fingerprint, type EmptyData, type MoveNotes, type Outline } from "../../../provider/run/data-moves";
 import { errorText } from "../../../provider/util/error-text";
+import { stepsOf } from "../../../provider/util/errors";
 import { unknownValue } from "../../../provider/util/values";
 
 const prefix = "urn:pulumi:prod::shop::";
@@ -81,8 +82,8 @@ async function check({
     data === "adopted" ? undefined : { ...empty, ...data },
     notes,
   ).then(
-    (kept) => ({ notes: kept, error: undefined }),
-    (error: unknown) => ({ notes: undefined, error: errorText(error) }),
+    (kept) => ({ notes: kept, error: undefined, steps: [] }),
+    (error: unknown) => ({ notes: undefined, error: errorText(error), steps: stepsOf(error) }),
   );
   return { ...result, log, reads, ctx };
 }
@@ -260,6 +261,17 @@ describe("the check of new data [DATA-019]", () => {
     for (const changes of [{ resource: app("photos") }, { name: "photos" }, { namespace: "other" }])
       assert.match(await after(changes), /DataLeftBehind/);
     assert.match(await after({}, { cluster: { clusterUid: "west" } }), /DataLeftBehind/);
+  });
+
+  it("offers the alias, or first an update that ends the protection of the data", async () => {
+    const { steps } = await check(withPhotos({ bucket: { deletionPolicy: "Delete" } }));
+    assert.deepEqual(
+      steps.flatMap(({ actions }) => actions),
+      [
+        { do: "addAlias", urn: app("pictures"), former: app("photos"), alias: { name: "photos" } },
+        { do: "unprotectFirst", urn: app("photos") },
+      ],
+    );
   });
 
   it("leaves the consumers to the plugin only if other data may be left, and advises a revert in an update", async () => {

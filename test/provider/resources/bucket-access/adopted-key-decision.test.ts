@@ -13,6 +13,7 @@ import {
 } from "../../../../provider/resources/bucket-access/adopting/adopted-key-trial";
 import type { CheckedInputs } from "../../../../provider/resources/bucket-access/inputs";
 import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
+import { stepsOf } from "../../../../provider/util/errors";
 import { errorWith } from "../../../support/errors";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
 import { beginRun, closeConnections, ctx } from "../../../support/run";
@@ -203,6 +204,14 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
       for (const next of [access(undefined), access(undefined, { existingAccount })])
         assert.deepEqual(await tried(() => before(old(), next)), []);
     });
+  });
+
+  it("is what the advice for a rejection says to correct", async () => {
+    const error = await tryNewKey(ctx, access("unknown"), undefined).catch((thrown: unknown) => thrown);
+    assert.deepEqual(
+      stepsOf(error).flatMap(({ actions }) => actions),
+      [{ do: "correct", input: "existingAccount" }],
+    );
   });
 
   it("can be tried by the provider of a shared Secret, once it is known", async () => {
