@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import * as pulumi from "@pulumi/pulumi";
 import type { CompleteProvider } from "../provider/pulumi/hosted";
-import { providerFileOf } from "../provider/pulumi/provider-source";
+import { providerFileOf } from "../provider/pulumi/internal-properties";
 import { RunContext } from "../provider/run/context";
 import { isRecord, plain, readRecord } from "../provider/util/values";
 

@@ -1,3 +1,5 @@
+import { readRecord, readString } from "../util/values";
+
 /**
  * Bookkeeping properties. They are stored under names that start with `__`, which Pulumi hides in previews, and
  * most are packed into strings (see `encodeInternal`). The names are part of the released state format.
@@ -106,4 +108,14 @@ export function hasHidden(properties: object): boolean {
   return Object.keys(properties).some(
     (key) => key === staticInputsKey || key === recordedKey || nameOfHidden(key) !== undefined,
   );
+}
+
+/** The property `__provider` of a dynamic resource. @param file The provider's path below `provider/` in `exports`. */
+export function providerSource(file: string): string {
+  return `exports.handler = () => require("pulumi-cosi/provider/${file}").provider;`;
+}
+
+/** The path that {@link providerSource} has put into a resource's properties. */
+export function providerFileOf(properties: unknown): string | undefined {
+  return /"pulumi-cosi\/provider\/([\w/-]+)"/.exec(readString(readRecord(properties)["__provider"]))?.[1];
 }

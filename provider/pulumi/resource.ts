@@ -4,13 +4,12 @@ import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased
 import { conflictInput } from "./cluster-conflict";
 import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
 import { ignoredInternally } from "./resource-options";
-import { hiddenName, isStoredSeparately } from "./internal-properties";
+import { hiddenName, isStoredSeparately, providerSource } from "./internal-properties";
 import { outlineInput } from "./outline/program";
 import { completePreviewOutputs, previewOutputs } from "./preview-outputs";
 import { programInputs } from "./program-inputs";
 import { inheritedStopInput } from "./program-stop";
 import { checkInstallation } from "./project-installation";
-import { providerSource } from "./provider-source";
 import { newProviderInput } from "./replaced-provider";
 import { registerWithoutTraces, requirePrivateFields, saveTraceSettings, typeToken } from "./sdk-workarounds";
 import { replacesOnChangesInput } from "./shown-changes";

@@ -141,7 +141,7 @@ describe("the package's entry points, installed from its tarball", function () {
     const { code, text } = await runProgram(process.execPath, args, { cwd: repository });
     assert.equal(code, 0, text);
     assert.match(text, /^\| `@pulumi\/pulumi` \| \d+ \| 0 \| 0 \| \d+ \|/m);
-    assert.match(text, /^\| `pulumi-cosi\/core` \| \d+ \| [1-9]\d+ \| \d+ \| \d+ \|/m);
+    assert.match(text, /^\| `pulumi-cosi\/core` \| \d+ \| [1-9]\d \| \d+ \| \d+ \|/m);
   });
 
   it("pass publint and Are the Types Wrong", async () => {
