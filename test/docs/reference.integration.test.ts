@@ -35,6 +35,7 @@ describe("the reference", () => {
     const typedoc = path.join(root, "node_modules", "typedoc", "bin", "typedoc");
     await promisify(execFile)(process.execPath, [typedoc, "--out", generated], { cwd: root });
     const [now, committed] = [textsOf(generated), textsOf(path.join(root, "docs", "reference"))];
+    committed.delete("error-codes.md"); // Has its own generator and test.
     assert.ok(now.size > 1);
     assert.deepEqual([...now.keys()], [...committed.keys()]);
     for (const [file, text] of now) assert.equal(committed.get(file), text, file);

@@ -1,4 +1,4 @@
-/** Stable error codes. Never rename one. docs/error-codes.md is generated from their comments. */
+/** Stable error codes. Never rename one. tools/error-codes.ts generates their page from the comments. */
 export type ErrorCode =
   | keyof InputCodes
   | keyof DriverCodes

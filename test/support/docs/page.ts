@@ -104,13 +104,15 @@ export function afterExample(example: string, parts: readonly string[]): string 
   return [before, ...parts.map((part) => `{\n${part}}\n`)].join("\n");
 }
 
-/** The README, the examples' guides, the drivers' manuals and every page in docs/, except the generated reference. */
+/** The README, the examples' guides, the drivers' manuals and every page in docs/, except those of TypeDoc. */
 export function allPages(): Page[] {
   const examples = ["", "charts/", "cosi-2020-02/", "cosi-2020-07/", "self-service/"].map(
     (folder) => `examples/${folder}README.md`,
   );
   const files = ["README.md", ...examples, ...filesIn(["docs", "drivers"], /\.md$/)];
-  return files.filter((file) => !file.startsWith("docs/reference/")).map((file) => new Page(file));
+  return files
+    .filter((file) => !file.startsWith("docs/reference/") || file === "docs/reference/error-codes.md")
+    .map((file) => new Page(file));
 }
 
 /** Matching files below the folders, relative to the repository. */

@@ -1,10 +1,11 @@
-// Generates docs/error-codes.md from the comments of the codes. Run by `npm run docs`.
+// Generates docs/reference/error-codes.md from the comments of the codes.
+// `npm run docs` runs it after TypeDoc, which empties that folder.
 import { readFileSync, writeFileSync } from "node:fs";
 import * as path from "node:path";
 import ts from "typescript";
 
 const root = path.join(__dirname, "..");
-const page = path.join(root, "docs/error-codes.md");
+const page = path.join(root, "docs/reference/error-codes.md");
 const introduction = [
   "<!-- Generated from provider/util/errors by `npm run docs`. Do not edit it. -->",
   "# Error codes",
@@ -37,13 +38,14 @@ function commentOf(node: ts.Node): string {
   return text.replace(/\s+/g, " ");
 }
 
-/** The text of docs/error-codes.md. */
+/** The text of docs/reference/error-codes.md. */
 export function errorCodesPage(): string {
   const groups = readCodeGroups().flatMap(({ title, codes }) => [
     `## ${title}`,
     ...codes.flatMap(({ code, text }) => [`### ${code}`, text]),
   ]);
-  return `${[...introduction, ...groups].join("\n\n")}\n`;
+  // The links in the comments and in the introduction are relative to docs/.
+  return `${[...introduction, ...groups].join("\n\n")}\n`.replace(/\]\((?!#|https?:)/g, "](../");
 }
 
 if (require.main === module) writeFileSync(page, errorCodesPage());

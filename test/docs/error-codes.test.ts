@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { errorCodesPage, readCodeGroups } from "../../tools/troubleshooting";
+import { errorCodesPage, readCodeGroups } from "../../tools/error-codes";
 import { allPages, filesIn, Page, readFile } from "../support/docs/page";
 
 describe("the error codes", () => {
   const codes = readCodeGroups().flatMap((group) => group.codes.map(({ code }) => code));
 
-  it("are listed in docs/error-codes.md; `npm run docs` regenerates it", () => {
-    assert.equal(new Page("docs/error-codes.md").text, errorCodesPage());
+  it("are listed in docs/reference/error-codes.md; `npm run docs` regenerates it", () => {
+    assert.equal(new Page("docs/reference/error-codes.md").text, errorCodesPage());
   });
 
   it("are declared once", () => {
