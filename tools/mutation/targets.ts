@@ -58,6 +58,7 @@ export const targets: readonly Target[] = [
   ofAccess("checking/probe-targets", "probe-targets"),
   guard("drivers/common/grant-secrets.ts"),
   guard("drivers/s3/core/read-back.ts"),
+  guard("drivers/s3/backends/tag-limit.ts"),
   guard("drivers/common/calls/owner-guard.ts"),
   guard("drivers/common/calls/store-guard.ts"),
   guard("drivers/s3/core/settings/risky-changes.ts"),

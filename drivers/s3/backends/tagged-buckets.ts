@@ -1,4 +1,3 @@
-import { isDeepStrictEqual } from "node:util";
 import {
   CreateBucketCommand,
   DeleteBucketCommand,
@@ -14,11 +13,9 @@ import type { BucketStore } from "../core/backend";
 import type { RecentWrites } from "../core/recent-writes";
 import type { Store } from "../core/store";
 import { isOfOtherRegion, kindOf, rejectionReason } from "../core/store-error";
-import { type Tags, TAG, fromTagEntries, toTagEntries, withoutTag } from "../core/tags";
+import { type Tags, fromTagEntries, toTagEntries } from "../core/tags";
 import { TagHistory } from "./tag-history";
-
-/** Every store allows this many tags on a bucket. It is the limit of SeaweedFS 4.18; that of S3 is 50. */
-const LOWEST_TAG_LIMIT = 10;
+import { withFewerTags, withPolicyTag } from "./tag-limit";
 
 /** Buckets that are managed through S3 and keep their record in bucket tags. */
 export class TaggedBuckets implements BucketStore {
@@ -83,12 +80,10 @@ export class TaggedBuckets implements BucketStore {
       try {
         if (TagSet.length === 0) await this.store.s3.send(new DeleteBucketTaggingCommand({ Bucket: name }));
         else await this.store.s3.send(new PutBucketTaggingCommand({ Bucket: name, Tagging: { TagSet } }));
-        this.history.noteWrite(name, tags);
+        this.history.noteWrite(name, withPolicyTag(tags));
       } catch (error) {
-        // Stores limit the number of tags, and the optional ones must not take the place of a user's tag.
-        const isLast = !(TAG.origin in tags) && TagSet.length > LOWEST_TAG_LIMIT;
-        const fewer = withoutTag(tags, isLast ? TAG.policy : TAG.origin);
-        if (isDeepStrictEqual(fewer, tags) || rejectionReason(error) === undefined) throw error;
+        const fewer = withFewerTags(tags);
+        if (fewer === undefined || rejectionReason(error) === undefined) throw error;
         await put(fewer);
       }
     };
@@ -122,7 +117,7 @@ export class TaggedBuckets implements BucketStore {
     const request = () => this.store.s3.send(new GetBucketTaggingCommand({ Bucket: name }));
     try {
       const { TagSet = [] } = await (this.recent?.retryStale(`bucket ${name}`, request) ?? request());
-      return fromTagEntries(TagSet);
+      return withPolicyTag(fromTagEntries(TagSet));
     } catch (error) {
       if (kindOf(error) !== "not-found") throw error;
       this.recent?.forget(`bucket ${name}`);

@@ -83,6 +83,39 @@ describe("a retry, a revert and an older state [DATA-016]", function () {
       });
 
       if (kind === "minio") describe("with objects", withObjects);
+      if (kind === "minio") describe("at the limit of 50 tags", atTagLimit);
+    });
+  }
+
+  function atTagLimit(): void {
+    /** Another tool uses the room that the record leaves. */
+    async function fillTags(): Promise<void> {
+      const s3 = s3Client(store);
+      const { TagSet = [] } = await s3.getBucketTagging({ Bucket: name });
+      const tags = TagSet.filter(({ Key }) => Key !== "cosi-origin");
+      while (tags.length < 50) tags.push({ Key: `tag-${tags.length}`, Value: "value" });
+      await s3.putBucketTagging({ Bucket: name, Tagging: { TagSet: tags } });
+    }
+
+    it("retains a bucket that a later state set to Retain, and deletes it after a return to Delete", async () => {
+      const older = await create(owner("Delete"));
+      await fillTags();
+      const later = await update(older, owner("Retain"));
+      assert.match(await remove(older), /\[RetainedAtStore\] .* was set to "Retain"\./);
+      assert.doesNotMatch(await remove(later), /PolicyNotRecorded/);
+      assert.match(await remove(older), /\[RetainedAtStore\] .*its resource was removed/);
+      assert.equal((await s3Client(store).getBucketTagging({ Bucket: name })).TagSet?.length, 50);
+      await remove(await create(owner("Delete")));
+      assert.equal(await exists(), false);
+    });
+
+    it("retains data that is older than its resource", async () => {
+      await remove(await create({ ...owner("Retain"), settings: undefined }));
+      await s3Client(store).putObject({ Bucket: name, Key: "a", Body: "data" });
+      await fillTags();
+      const output = await remove(await create(owner("Delete")));
+      assert.equal(await exists(), true);
+      assert.match(output, /\[RetainedAtStore\] .*had data before/);
     });
   }
 
