@@ -26,7 +26,6 @@ import { rejectMissingRecords } from "./missing-records";
 import { findDatabaseExtras } from "./ownership";
 import { hasRecord, parseAccountRecord } from "./record";
 import { rolesOfMode } from "./role-names";
-import { newPassword } from "./scram";
 import type { Server } from "./server";
 import { reasonOf, sqlStateOf } from "./server-error";
 import { type Session, textIn } from "./session";
@@ -172,12 +171,13 @@ export class LoginChecks implements AccountChecks {
   /** The role stays, with its sessions, settings and row policies. */
   resetKey(account: KnownAccount): Promise<{ id: string; secret: string }> {
     return this.#change(account, async (session, { name }) => {
-      const secret = newPassword();
+      const { secret, issued } = this.accounts.passwords.choose(name);
       const value = literal(await this.server.passwordValue(secret));
       await this.server.unblock(
         session,
         session.query(sql`ALTER ROLE ${identifier(name)} PASSWORD ${value}`),
       );
+      issued();
       return { id: name, secret };
     });
   }

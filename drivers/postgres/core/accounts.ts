@@ -42,7 +42,8 @@ export interface Grant {
 
 /** Manages accounts. Each is a login role with access to one database. */
 export class Accounts {
-  readonly #passwords = new GrantSecrets(newPassword);
+  /** For grants and repairs. */
+  readonly passwords = new GrantSecrets(newPassword);
 
   constructor(
     private readonly server: Server,
@@ -90,7 +91,7 @@ export class Accounts {
           ? familyOf(found.record)
           : chooseFamily({ ...requested, roleKey }, old?.record, succession);
       const record = { ...requested, roleKey, family };
-      const { secret: password, issued } = this.#passwords.choose(account);
+      const { secret: password, issued } = this.passwords.choose(account);
       const verifier = await this.server.passwordValue(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);

@@ -7,6 +7,7 @@ import type {
   GrantedRights,
   UnrecordedAccount,
 } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type { CallTarget } from "../../../contracts/contract";
 import { extensionClient } from "../../../contracts/extension/client";
 import { hasCode } from "../../../driver/call/outcome";
 import { storeScope } from "../../../driver/call/store-scope";
@@ -207,7 +208,7 @@ export function accountClient(
   ctx: RunContext,
   access: AccessOutputs,
   limitSeconds = checkLimitSeconds,
-  requiresRecord?: readonly string[],
+  forChange: Pick<CallTarget, "owner" | "requiresRecord"> = {},
 ) {
   const { driver, bucketId: bucket, logicalName } = access;
   const target = {
@@ -215,7 +216,7 @@ export function accountClient(
     subject: `access ${logicalName}`,
     driverName: driverNameOf(ctx, driver),
     limitSeconds,
-    requiresRecord,
+    ...forChange,
   };
   return extensionClient(connect(ctx, driver), target);
 }

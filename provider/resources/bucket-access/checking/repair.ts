@@ -2,7 +2,7 @@
 // update inspects the account again before it changes anything.
 import { loginVariables, readPostgresLogin } from "../../../contracts/credentials/postgres";
 import type { GrantedCredentials } from "../../../contracts/credentials/reader";
-import { isSameLocation } from "../../../contracts/metadata";
+import { isSameLocation, ownerOf } from "../../../contracts/metadata";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
 import { isUnchecked } from "../../../keys/lineage";
 import { revokeByEvidence } from "../../../keys/revoke";
@@ -120,7 +120,9 @@ async function sendRepair(
   const account = { bucketId, accountId: accountId ?? "", additionalBuckets };
   // The stack has no working key, so a new secret would let it open these buckets again.
   const requiresRecord = "resetKey" in part ? await unconfirmedBuckets(ctx, stored) : undefined;
-  return accountClient(ctx, stored, Infinity, requiresRecord).repairAccount({
+  // A call with an owner also has an ID, by which the driver gives all of its attempts the same secret.
+  const owner = ownerOf(stored.driver, stored.objects?.kubernetes.stackId);
+  return accountClient(ctx, stored, Infinity, { owner, requiresRecord }).repairAccount({
     ...{ ...account, removeExtraRights: false, resetKey: false },
     ...part,
   });

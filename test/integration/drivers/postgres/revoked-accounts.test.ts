@@ -104,6 +104,27 @@ describe("objects left by a revoked account of the PostgreSQL driver", function 
     await assert.rejects(admin.queryAs(first, "SELECT 1"), { code: "28P01" });
   });
 
+  it("gives a repair the password of its failed attempt, and the next repair another", async () => {
+    const login = await core.grant(await core.deployment());
+    const account = { bucketId: login.database, accountId: login.user, additionalBuckets: [] };
+    const repair = async () => ({ ...login, password: (await core.driver.checks.resetKey(account)).secret });
+    let late = "";
+    core.fixture.proxy.actionFor = (statement) => {
+      if (!/^ALTER ROLE .* PASSWORD/.test(statement)) return "pass";
+      late = statement;
+      return "lost after";
+    };
+    await assert.rejects(repair());
+    core.fixture.proxy.restore();
+    core.fixture.proxy.actionFor = () => "pass";
+    const first = await repair();
+    await admin.query(late);
+    await admin.queryAs(first, "SELECT 1");
+    await assert.rejects(admin.queryAs(login, "SELECT 1"), { code: "28P01" });
+    await admin.queryAs(await repair(), "SELECT 1");
+    await assert.rejects(admin.queryAs(first, "SELECT 1"), { code: "28P01" });
+  });
+
   // The first commits between two attempts, the second during an attempt.
   for (const beginning of ["ROLLBACK", "DROP OWNED"]) {
     it(`keep their data if a superuser creates them during the revoke, as late as ${beginning} [DEP-027]`, async () => {
