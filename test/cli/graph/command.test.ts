@@ -34,7 +34,7 @@ describe("pulumi-cosi graph", () => {
   });
 
   it("reproduces the diagram in the documentation", async () => {
-    const page = fs.readFileSync(path.join(__dirname, "..", "..", "..", "docs", "graph.md"), "utf8");
+    const page = fs.readFileSync(path.join(__dirname, "..", "..", "..", "docs", "review.md"), "utf8");
     assert.ok(page.includes(`\n\`\`\`mermaid\n${(await graph(["-"], state)).out}\`\`\`\n`));
   });
 

@@ -66,7 +66,7 @@ describe("the tests that a change affects", function () {
       "integration/kubernetes/faults/api-faults.full",
       "provider/resources/deletion-failures",
     ],
-    ["a page", "docs/graph.md", "docs/pages", "tools/setup/lock"],
+    ["a page", "docs/review.md", "docs/pages", "tools/setup/lock"],
   ] as const) {
     it(`are found for ${title}`, () => {
       const { tests, selectingAll } = selector.select([changed]);

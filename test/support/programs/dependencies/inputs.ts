@@ -43,7 +43,7 @@ const subjects = '[{ kind: "Group", name: from(text) }]';
 const endpoint = "from(`https://${text}.example.com`)";
 const seconds = "from(120, 150)";
 const policy = 'from("Retain", "Delete")';
-/** Never secret, because a saved plan cannot foresee that Pulumi marks the whole list. See docs/ci-reference.md. */
+/** Never secret, because a saved plan cannot foresee that Pulumi marks the whole list. See docs/ci.md. */
 const additionalMode = 'derived(VALUES === "2" ? "ro" : "rw")';
 
 /**

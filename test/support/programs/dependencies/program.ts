@@ -60,7 +60,7 @@ const plain = form("open", derived);
 const secret = form("${secretMark}", (value) => pulumi.secret(derived(value)));
 // Like a resource's secret output, it is not even marked as secret until it is known.
 const unmarked = form("${secretMark}", (value) => unknown(value).apply(pulumi.secret));
-// A saved plan cannot foresee that the copy of a class that a claim keeps will be marked. See docs/ci-reference.md.
+// A saved plan cannot foresee that the copy of a class that a claim keeps will be marked. See docs/ci.md.
 const unknownSecret = isRevised ? secret : unmarked;
 
 const onObjects = (edit) => ({ type, props, opts }) =>
