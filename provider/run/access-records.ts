@@ -83,6 +83,16 @@ export interface KeyNotes<Key extends WaitingKey = WaitingKey> {
   readonly secrets: readonly WorkloadSecret[];
   /** The replaced keys that the deletes of their own entries are expected to revoke. */
   readonly unlisted: readonly UnlistedKey<Key>[];
+  /** Only after a failed grant. */
+  readonly replacedLogin?: ReplacedLogin;
+}
+
+/** The key that a grant replaces, in a form that recognizes it without its secret. */
+export interface ReplacedLogin {
+  readonly rotation: Pick<RotationSchedule, "trigger">;
+  readonly accountId: string;
+  /** Of the values that authenticate it. */
+  readonly digests: readonly string[];
 }
 
 /** A replaced key, with the values of its entry that decide its cause against any later successor. */

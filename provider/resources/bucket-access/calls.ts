@@ -325,14 +325,15 @@ export function isShared(ctx: RunContext, inputs: CheckedInputs, accountId: stri
   return accountId !== name && ctx.accounts.isInUse(account, resource);
 }
 
-/** Repeats a grant with an unknown outcome to find its account. Returns `null` if none was created. */
+/** Repeats a grant with an unknown outcome to find its account and the values of its credentials. Returns `null` if none was created. */
 export async function recoverAccount(
   ctx: RunContext,
   outputs: CheckedInputs,
-): Promise<RevocableAccount | null> {
+): Promise<(RevocableAccount & { readonly values: readonly string[] }) | null> {
   try {
     const reply = await sendGrant(ctx, outputs, { earlierAttempt: true, isLookup: true });
-    return { accountId: reply.accountId, ...issuedFields(reply) };
+    const values = [...reply.credentials.values()].flatMap((secrets) => [...secrets.values()]);
+    return { accountId: reply.accountId, ...issuedFields(reply), values };
   } catch (error) {
     if (error instanceof FailedResourceError && provesNothingCreated(error.cause, outputs.driver))
       return null;

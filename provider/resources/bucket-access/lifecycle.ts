@@ -119,7 +119,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
   if (accountId === null) {
     const isRetry = olds.nothingMade !== true;
     if (isRetry) warnOfEarlierGrant(ctx, inputs);
-    return grant(ctx, inputs, { isRetry, waitingKeys: olds.retiredAccounts });
+    return grant(ctx, inputs, { isRetry, waitingKeys: olds.retiredAccounts, olds });
   }
   const account: KnownAccount = {
     accountId,
@@ -357,14 +357,11 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
 }
 
 /** Grants after a completed revoke. A failure must not leave the revoked account in the state. */
-async function regrant(
-  ctx: RunContext,
-  inputs: CheckedInputs,
-  { accountId, retiredAccounts }: AccessOutputs,
-): Promise<KnownAccount> {
+async function regrant(ctx: RunContext, inputs: CheckedInputs, olds: AccessOutputs): Promise<KnownAccount> {
+  const { accountId, retiredAccounts } = olds;
   try {
     await releaseObjects(ctx, inputs, { name: inputs.name, accountId });
-    return await grant(ctx, inputs, { waitingKeys: retiredAccounts });
+    return await grant(ctx, inputs, { waitingKeys: retiredAccounts, olds });
   } catch (error) {
     if (error instanceof FailedResourceError) throw error;
     const text = "The access now has no account. Run pulumi up to grant one.";
@@ -379,6 +376,8 @@ interface GrantOptions {
   readonly waitingKeys?: readonly { readonly accountId: string }[] | undefined;
   /** The name of the stored account that the new account replaces. */
   readonly inState?: string | undefined;
+  /** The state entry, if an update grants. */
+  readonly olds?: AccessOutputs;
 }
 
 /** Grants access, or adopts the existing account, and records the account in the Kubernetes objects. */
@@ -395,7 +394,7 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
   const account =
     existing ??
     (await grantNewAccount(ctx, inputs, { earlierAttempt: isRetry }, lifecycle)
-      .then((granted) => withOtherKey(ctx, inputs, granted))
+      .then((granted) => withOtherKey(ctx, inputs, granted, options.olds))
       .catch((error: unknown) => recordFailedGrant(ctx, inputs, lifecycle, error)));
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
@@ -470,15 +469,22 @@ async function recordFailedGrant(
   throw withNothingCreated(failedAccess(inputs, null, `${errorText(error)} ${text}`, error));
 }
 
-function withOtherKey(ctx: RunContext, inputs: CheckedInputs, account: KnownAccount): KnownAccount {
+function withOtherKey(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  account: KnownAccount,
+  olds: AccessOutputs | undefined,
+): KnownAccount {
   const { rotation, authenticationType } = inputs;
   // The credentials of a role hold no key, and may be the same for all accounts.
   const login = authenticationType === "IAM" ? [] : loginOf(account.granted);
-  requireOtherKey(ctx.accesses.of(inputs).replaced?.account, {
-    rotation,
-    accountId: account.accountId,
-    login,
-  });
+  const earlier = olds ? accountOf(ctx, olds) : ctx.accesses.of(inputs).replaced?.account;
+  try {
+    requireOtherKey(earlier, { rotation, accountId: account.accountId, login });
+  } catch (error) {
+    // An update cannot take the entry out of the state, so its grant remains unconfirmed.
+    throw olds ? failedAccess(inputs, null, errorText(error), error) : error;
+  }
   return account;
 }
 

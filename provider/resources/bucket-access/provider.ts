@@ -13,6 +13,7 @@ import { identifyAccess } from "../../run/resource-id";
 import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
+import { loginToReplace, notingLogin } from "../same-key";
 import { requireSameCluster, requireSecretTarget } from "../secret-target";
 import { keepSecretName } from "../restored-secret";
 import { checkPlannedAddress, noteAddress } from "./credentials/loopback-address";
@@ -60,8 +61,10 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
         await requireSecretTarget(ctx, history);
         await requireRestorableSecret(ctx, history);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
-        const result = await store.write(undefined, inputs, history.options, () =>
-          inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
+        const result = await notingLogin(loginToReplace(ctx.accesses.at(history).replaced?.account), () =>
+          store.write(undefined, inputs, history.options, () =>
+            inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
+          ),
         );
         return announceWrittenKey(ctx.accesses.at(history), inputs, result);
       }),
@@ -70,8 +73,10 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireSameCluster(ctx, history, notesIn(olds)?.secrets[0]);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
-        const result = await store.write(olds, news, history.options, () =>
-          revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
+        const result = await notingLogin(notesIn(olds)?.replacedLogin, () =>
+          store.write(olds, news, history.options, () =>
+            revokingDueKeys(ctx, olds, news, async () => update(ctx, olds, withGrantedTerms(olds, news))),
+          ),
         );
         return announceWrittenKey(ctx.accesses.at(history), news, result);
       }),

@@ -40,7 +40,7 @@ import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
-import { requireOtherKey } from "../same-key";
+import { loginToReplace, notingLogin, repeatsKey, requireOtherKey, type NewKey } from "../same-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
@@ -98,13 +98,15 @@ export function controlledProvider(
     create: (inputs, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(inputs, history);
-        const result = await lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+        const result = await notingLogin(loginToReplace(ctx.accesses.at(history).replaced?.account), () =>
+          lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1),
+        );
         return announceWrittenKey(recordOf(ctx, model, inputs, history), inputs, result);
       }),
     update: (id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(news, history);
-        const outs = await lifecycle.update(id, olds, news);
+        const outs = await notingLogin(notesIn(olds)?.replacedLogin, () => lifecycle.update(id, olds, news));
         return announceWrittenKey(recordOf(ctx, model, news, history), news, { outs });
       }),
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
@@ -158,12 +160,11 @@ class Lifecycle {
       origin,
     });
     // The object stays in the cluster, where a retry resumes it and the removal of the access deletes it.
-    const { login = [] } = account.record.current?.credentials ?? {};
-    const key = { rotation: inputs.rotation, accountId: outs.accountId ?? "", login };
-    requireOtherKey(account.record.replaced?.account, {
-      ...key,
-      object: describe(this.model.kind, object.metadata),
-    });
+    this.#requireOtherKey(
+      record.replaced?.account,
+      state,
+      `delete ${describe(this.model.kind, object.metadata)}`,
+    );
     return { id, outs };
   }
 
@@ -202,13 +203,27 @@ class Lifecycle {
         inputKeys.some((input) => input === key),
     );
     const { schemaVersion, generation, ready } = olds;
-    return this.#finish(
-      observer,
-      id,
-      { ...outputs, ...news, ...identity(object), ...listed(keys), schemaVersion, generation, ready },
-      object,
-      { olds },
-    );
+    const state = {
+      ...outputs,
+      ...news,
+      ...identity(object),
+      ...listed(keys),
+      schemaVersion,
+      generation,
+      ready,
+    };
+    const outs = await this.#finish(observer, id, state, object, { olds });
+    // The object is in the state, so only a further rotation replaces it.
+    this.#requireOtherKey(accountOf(this.ctx, olds), state, "give rotation.trigger another new value");
+    return outs;
+  }
+
+  /** @param pending The new entry before it got its key. */
+  #requireOtherKey(earlier: Account | undefined, pending: ControlledOutputs, remedy: string): void {
+    const key = keyOf(accountOf(this.ctx, pending).record.current);
+    // With --continue-on-error, the delete of the old entry must not find a successor with a key.
+    if (repeatsKey(earlier, key)) this.#use(pending);
+    requireOtherKey(earlier, key, remedy);
   }
 
   async read(id: string, state: ControlledOutputs): Promise<pulumi.dynamic.ReadResult<ControlledOutputs>> {
@@ -224,7 +239,12 @@ class Lifecycle {
       return refreshed(id, withSecrets({ ...state, lost: true, drift: ["the claim is missing"] }), inputKeys);
     }
     const observation = await observer.observe(object);
-    const isReady = this.model.isReady(object, state) && !observation.generated.includes(undefined);
+    const isProvisioned = this.model.isReady(object, state) && !observation.generated.includes(undefined);
+    const provisioned = isProvisioned && this.#provisioned(observation, state);
+    // Only an update can reject a key, so a refresh leaves such a grant unfinished.
+    const isReady =
+      provisioned &&
+      !repeatsKey(accountOf(this.ctx, state), keyOf(accountOf(this.ctx, { ...state, ...provisioned })));
     const drift = [
       ...(isReady ? [] : ["the object or its Secret is not ready"]),
       ...(object.metadata.deletionTimestamp === undefined ? [] : ["the object is being deleted"]),
@@ -235,9 +255,7 @@ class Lifecycle {
     ];
     for (const message of drift) this.#warn(state, `${message}.`);
     const { uid = id } = object.metadata;
-    const observed = isReady
-      ? this.#provisioned(observation, state)
-      : state.ready && this.#policy(observation);
+    const observed = isReady ? provisioned : state.ready && this.#policy(observation);
     const current = await withEditedClass(observer, this.model.source(object), state);
     const outputs = { ...current, ...observed, uid, lost: false, drift };
     this.#warnOfLostRetain(state, outputs);
@@ -616,6 +634,11 @@ function listed({
     ...(waitingKeys.length > 0 && { retiredAccounts: waitingKeys }),
     ...notesOutput(notes),
   };
+}
+
+function keyOf(account: Account | undefined): NewKey {
+  const { key, login = [] } = account?.credentials ?? {};
+  return { rotation: account?.rotation, accountId: key?.accountId ?? "", login };
 }
 
 function identity({ metadata: { uid = "", name, annotations } }: KubernetesObject) {

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import * as grpc from "@grpc/grpc-js";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { secretKind } from "../../../provider/kubernetes/object";
 import { bucketAccessKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
@@ -20,6 +21,7 @@ describe("a trigger for which the driver returns the old key, with a simulated e
   const stops: (() => unknown)[] = [];
   let env: ControllerEnvironment, executor: Executor, proxy: RpcProxy;
   let repeatsKey = false;
+  let isDown = false;
 
   before(async function () {
     env = await skipIfUnavailable(this, "minio", startControllerEnvironment({ storeName: "minio" }));
@@ -34,6 +36,7 @@ describe("a trigger for which the driver returns the old key, with a simulated e
     let lastReply: Uint8Array | undefined;
     proxy.at = ({ rpc, reply }) => {
       if (rpc !== "grant") return undefined;
+      if (isDown) return { code: grpc.status.DEADLINE_EXCEEDED, message: "too slow" };
       if (repeatsKey) return lastReply;
       lastReply = reply;
       return undefined;
@@ -56,7 +59,11 @@ describe("a trigger for which the driver returns the old key, with a simulated e
 
   const modes: Record<string, (trigger: number, namespace: string) => Declaration[]> = {
     direct: (trigger, namespace) => [
-      { type: "Driver", name: "driver", args: { endpoint: proxy.endpoint } },
+      {
+        type: "Driver",
+        name: "driver",
+        args: { endpoint: proxy.endpoint, retryBudgetSeconds: isDown ? 0 : 30 },
+      },
       {
         type: "AppBucket",
         name: "shop",
@@ -69,7 +76,7 @@ describe("a trigger for which the driver returns the old key, with a simulated e
         {
           type: "AppBucket",
           name: "shop",
-          args: { namespace, ...classes, timeoutSeconds: 30, rotation: { trigger } },
+          args: { namespace, ...classes, timeoutSeconds: isDown ? 1 : 30, rotation: { trigger } },
         },
       ];
     },
@@ -116,6 +123,43 @@ describe("a trigger for which the driver returns the old key, with a simulated e
       await run(2, "succeeded", "destroy");
       await assertDenied(current);
       assert.deepEqual(await env.client.list(bucketAccessKind, { namespace: mode }), []);
+    });
+
+    it(`fails in ${mode} mode if the grant first times out, also after a refresh`, async () => {
+      const namespace = `${mode}-late`;
+      await env.cluster.createNamespace(namespace);
+      const stack = await executor.createStack(namespace);
+      const run = async (trigger: number, expected: string, options: Partial<Invocation> = {}) => {
+        const { variables } = env.cluster;
+        const program = programOf(trigger, namespace);
+        const { status, output } = await stack.run({
+          command: "up",
+          program,
+          variables,
+          skipPreview: true,
+          ...options,
+        });
+        assert.equal(status, expected, output);
+        return output.slice(output.indexOf("error: "));
+      };
+      const key = async () =>
+        keyInSecret(decoded(secretFormat, await env.cluster.get(secretKind, "shop", namespace)));
+      await run(1, "succeeded");
+      const old = await key();
+      repeatsKey = isDown = true;
+      await env.controller.setBehavior("stuck");
+      await run(2, "failed");
+      isDown = false;
+      await env.controller.setBehavior("normal");
+      const output = await run(2, "failed");
+      assertCode(output, "KeyStillValid", "revert");
+      assertCode(await run(2, "failed", { refresh: true }), "KeyStillValid", "revert");
+      await assertWorks(old);
+
+      repeatsKey = false;
+      await run(output.includes("another new value") ? 3 : 2, "succeeded");
+      await assertDenied(old);
+      await assertWorks(await key());
     });
   }
 });

@@ -261,6 +261,15 @@ export function sharesLogin(ctx: RunContext, outputs: AccessOutputs): boolean {
   return isSameLogin(loginOf(outputs.granted), replacementLogin(ctx, outputs));
 }
 
+/** Like {@link sharesLogin}, for an unconfirmed grant whose repetition has returned these values. */
+export function returnsCurrentLogin(
+  ctx: RunContext,
+  outputs: AccessOutputs,
+  values: readonly string[],
+): boolean {
+  return outputs.authenticationType !== "IAM" && isSameLogin(replacementLogin(ctx, outputs), values);
+}
+
 export function warnOfSharedLogin(
   ctx: RunContext,
   { name, accountId, driver, objects }: AccessOutputs,

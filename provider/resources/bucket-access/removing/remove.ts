@@ -30,6 +30,7 @@ import {
   accountOf,
   lostKeyOf,
   oldCredentialDetector,
+  returnsCurrentLogin,
   sharesLogin,
   warnOfSharedLogin,
 } from "../granting/replacement";
@@ -203,9 +204,12 @@ async function revokeUnconfirmed(
   const account = await recoverAccount(ctx, outputs);
   if (account === null) return;
   // Some drivers give one account to several accesses.
-  const shared = isUsedElsewhere(ctx, outputs, account.accountId);
+  const isUsed = isUsedElsewhere(ctx, outputs, account.accountId);
+  // Others give one key to several accounts, and a revoke could end it.
+  const hasCurrentKey = !isUsed && returnsCurrentLogin(ctx, outputs, account.values);
+  if (hasCurrentKey) warnOfSharedLogin(ctx, { ...outputs, accountId: account.accountId });
   try {
-    await revokeByEvidence({ shared, handedOut: false }, (permit) =>
+    await revokeByEvidence({ shared: isUsed || hasCurrentKey, handedOut: false }, (permit) =>
       revoke(permit, ctx, outputs, account, { deletesObjects }),
     );
   } catch (error) {

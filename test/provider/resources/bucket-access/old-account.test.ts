@@ -100,8 +100,9 @@ describe("the old account in a rotation", () => {
 
   describe("with a driver that gives all accounts the same credentials", () => {
     const credentials = { ...s3Secrets(), accessKeyID: "AKSHARED" };
+    let stopSharing: () => void;
     beforeEach(async () => {
-      driver.on("done", ({ rpc, request }) =>
+      stopSharing = driver.on("done", ({ rpc, request }) =>
         Promise.resolve(rpc === "grant" ? answers.granted(request.name, credentials) : undefined),
       );
       beginRun();
@@ -115,6 +116,63 @@ describe("the old account in a rotation", () => {
       await assert.rejects(access.create(shared(2)), errorWith("KeyStillValid", "-r1-", "was not revoked"));
       assert.deepEqual(driver.rpcs(), ["grant"]);
       assert.deepEqual(await nextRun(old, shared(1)), { changes: false, replaces: [] });
+    });
+
+    describe("after the grant of a new trigger has timed out", () => {
+      const timedOut = async (state: Properties, news: Properties) => {
+        const back = driver.on("received", () => Promise.resolve(down));
+        const { replaces = [] } = await nextRun(state, news);
+        const attempt = replaces.length > 0 ? access.create(news) : access.update(state, news);
+        const failed = wire((await failedResource(attempt)).properties);
+        back();
+        driver.forget();
+        return failed;
+      };
+
+      it("fails each retry and a further trigger, and stores no old secret", async () => {
+        let failed = await timedOut(await timedOut(old, shared(2)), shared(2));
+        failed = (await access.read(failed)).outputs;
+        assert.ok(!JSON.stringify(failed).includes(credentials.accessSecretKey));
+        for (let retry = 0; retry < 2; retry++) {
+          await nextRun(failed, shared(2));
+          const error = await failedResource(access.update(failed, shared(2)));
+          errorWith("KeyStillValid", "was not revoked", "revert")(error);
+          await assert.rejects(access.delete(old), errorWith("RotationIncomplete"));
+          failed = wire(error.properties);
+        }
+        await nextRun(failed, shared(3));
+        await assert.rejects(access.create(shared(3)), errorWith("KeyStillValid"));
+        assert.ok(!driver.rpcs().includes("revoke"));
+      });
+
+      it("passes a revert, which revokes no account that has the key", async () => {
+        const failed = await timedOut(old, shared(2));
+        await nextRun(failed, shared(1));
+        await access.create(shared(1));
+        const lines = await printed(() => Promise.all([access.delete(failed), access.delete(old)]));
+        assert.match(lines.join(), /same credentials.*-r1-\w+ was retained/);
+        assert.ok(!driver.rpcs().includes("revoke"));
+      });
+
+      it("passes the removal of a first trigger as its error advises", async () => {
+        beginRun();
+        const untriggered = { ...shared(0), rotation: undefined };
+        const failed = await timedOut((await access.create(untriggered)).outputs, shared(1));
+        await nextRun(failed, untriggered);
+        await assert.rejects(access.update(failed, untriggered), errorWith("KeyStillValid", "rotation: {}"));
+        const advised = { ...untriggered, rotation: {} };
+        await nextRun(failed, advised);
+        await access.update(failed, advised);
+      });
+
+      it("revokes the old account once the driver has another key, and forgets its key", async () => {
+        const failed = await timedOut(old, shared(2));
+        stopSharing();
+        await nextRun(failed, shared(2));
+        assert.equal((await access.update(failed, shared(2)))["__keyNotes"], undefined);
+        await access.delete(old);
+        assert.deepEqual(driver.rpcs(), ["grant", "revoke"]);
+      });
     });
 
     it("is kept with a warning after another change, since revoking could invalidate active keys", async () => {
