@@ -53,9 +53,5 @@ async function isLastDelete(ctx: RunContext): Promise<boolean> {
   const { oldKeys } = ctx.accesses;
   if (oldKeys.remaining().length === 0) return true;
   const state = await ctx.state.read();
-  return oldKeys
-    .remaining()
-    .every((name) =>
-      state?.entriesOfAccount({ name, accountId: null }).some((entry) => entry.retainOnDelete),
-    );
+  return oldKeys.remaining().every((name) => state?.retainsAccess(name));
 }

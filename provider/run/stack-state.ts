@@ -365,9 +365,13 @@ export class ExportedState {
    * @param name The name of the account, or in controller mode the name of the BucketAccess object.
    */
   awaitsDelete(name: string): boolean {
+    return this.#entries.some((entry) => entry.isPendingDelete && accountNameOf(entry) === name);
+  }
+
+  /** True if the entry of this account has the option `retainOnDelete`. A claim can have the same name. */
+  retainsAccess(name: string): boolean {
     return this.#entries.some(
-      ({ id, outputs, isPendingDelete }) =>
-        isPendingDelete && (stringAt(outputs, "objectName") ?? id) === name,
+      (entry) => entry.retainOnDelete && isAccess(entry) && accountNameOf(entry) === name,
     );
   }
 
@@ -459,6 +463,10 @@ function parseEntry(resource: unknown): Entry {
     inputs: readRecord(entry["inputs"]),
     outputs: readRecord(entry["outputs"]),
   };
+}
+
+function accountNameOf({ id, outputs }: Entry): string | null {
+  return stringAt(outputs, "objectName") ?? id;
 }
 
 function isAccess({ type }: Entry): boolean {

@@ -11,7 +11,7 @@ import {
   startControllerEnvironment,
   type ControllerEnvironment,
 } from "../../../support/models/controller-mode/environment";
-import type { Executor, StackExecutor } from "../../../support/sequences/executors/executor";
+import type { Declaration, Executor, StackExecutor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 import { keyInSecret } from "../../../support/stores/probes";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
@@ -22,6 +22,7 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
   const stops: (() => Promise<void>)[] = [];
   let env: ControllerEnvironment, executor: Executor, stack: StackExecutor, web: FakeDeployment;
   let namespace: string;
+  let options: object;
   let count = 0;
 
   before(async function () {
@@ -32,6 +33,7 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
   });
   beforeEach(async () => {
     namespace = `team-${++count}`;
+    options = {};
     await env.cluster.createNamespace(namespace);
     const serviceAccountKind = { apiVersion: "v1", kind: "ServiceAccount", plural: "serviceaccounts" };
     await env.client.create(serviceAccountKind, { metadata: { namespace, name: "default" } });
@@ -50,8 +52,13 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
     for (const stop of stops) await stop();
   });
 
-  async function up(expected: "succeeded" | "failed", args: object): Promise<string> {
-    const program = [{ type: "AppBucket", name: "photos", args: { namespace, ...args } }];
+  async function up(
+    expected: "succeeded" | "failed",
+    args: object,
+    ...others: Declaration[]
+  ): Promise<string> {
+    const photos = { type: "AppBucket", name: "photos", args: { namespace, ...args }, options };
+    const program = [photos, ...others];
     const { status, output } = await stack.run({
       command: "up",
       program,
@@ -116,6 +123,25 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
     assert.match(await up("failed", due), /error: \[OldKeyInUse\].*\/web/);
     assert.deepEqual([await works(wide), await works(await secret())], [false, true]);
     await up("succeeded", claim({}));
+  });
+
+  it("fails once for a stuck rollout under retainOnDelete, also beside an old key that Pulumi retains", async () => {
+    const retaining = (trigger: number): Declaration => {
+      const source = `const retain = ({ props, opts }) => ({ props, opts: { ...opts, retainOnDelete: true } });
+        const args = ${JSON.stringify({ namespace, ...claim({ trigger }) })};
+        new (require("pulumi-cosi").AppBucket)("logs", args, { transformations: [retain] });`;
+      return { type: "Script", name: "logs", args: { source } };
+    };
+    options = { retainOnDelete: true };
+    await deploy(claim({}));
+    await up("succeeded", claim({}), retaining(0));
+    // From the first rotation on, a BucketAccess object has another name than its resource.
+    await up("succeeded", claim({}), retaining(1));
+    const old = web.variables;
+    web.stalls = true;
+    assert.match(await up("failed", claim({ trigger: 1 }), retaining(2)), /error: \[OldKeyInUse\].*\/web/);
+    assert.deepEqual([await works(old), await works(await secret())], [false, true]);
+    await up("succeeded", claim({ trigger: 1 }), retaining(2));
   });
 
   it("restarts a Deployment for the key of a replaced ObjectBucketClaim", async () => {
