@@ -99,7 +99,7 @@ describe("the old account in a rotation", () => {
   });
 
   describe("with a driver that gives all accounts the same credentials", () => {
-    const credentials = { ...s3Secrets(), accessKeyID: "AKSHARED" };
+    const credentials = { ...s3Secrets(), accessKeyID: "AKSHARED", accessSecretKey: "shared-secret" };
     let stopSharing: () => void;
     beforeEach(async () => {
       stopSharing = driver.on("done", ({ rpc, request }) =>
