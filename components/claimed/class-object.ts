@@ -12,6 +12,7 @@ import {
   type MetadataArgs,
   type ObjectScope,
 } from "../kubernetes/custom-resource";
+import { unlessEmpty } from "../kubernetes/transformed-metadata";
 import {
   normalised,
   ProblemError,
@@ -120,13 +121,17 @@ function writeClass(
   scope: ObjectScope,
   args: ClassArgs,
   { kind }: ClassKind,
-  { driverName }: Pick<ClassValues, "driverName">,
+  { driverName, parameters }: Omit<ClassValues, "className">,
   fields: Record<string, pulumi.Input<unknown>>,
   notices: Pick<GuardArgs, "warnings" | "changeWarning">,
 ): pulumi.Output<string> {
   const guard = guardName(scope, kind, { ...notices, remembered: { driverName } });
   guardedResource(scope, guard, {
-    fields: { driverName: guard.remembered["driverName"], ...fields, parameters: args.parameters },
+    fields: {
+      driverName: guard.remembered["driverName"],
+      ...fields,
+      parameters: parameters.apply(unlessEmpty),
+    },
   });
   return stableName(guard, args);
 }

@@ -11,9 +11,10 @@ import { validProtocol } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";
 import { guardedResource, guardName, stableName, type MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
+import { unlessEmpty } from "../kubernetes/transformed-metadata";
 import { invalidValue, ProblemError, validArgument, validateInput } from "../kubernetes/validation";
 import { createScope } from "./installation";
-import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
+import { parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 
 /** Permissions of an account. The driver defines the action names. */
@@ -109,7 +110,7 @@ export class BucketAccessClass extends ComponentResource {
           args.policyActions === undefined
             ? undefined
             : this.policyActions.apply((actions) => actions ?? undefined),
-        parameters: hasParameters(args) ? this.parameters : undefined,
+        parameters: this.parameters.apply(unlessEmpty),
       },
     });
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });

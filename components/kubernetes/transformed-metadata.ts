@@ -165,7 +165,10 @@ function definedIn(map: unknown): Record<string, unknown> {
   return split(readRecord(map), (_key, value) => value !== undefined && value !== null)[0];
 }
 
-/** The API server drops an empty map from metadata and built-in types, so every refresh would find it missing. */
+/**
+ * The API server drops an empty map from metadata and built-in types, so every refresh would find it missing. In a custom
+ * resource, it rejects a server-side apply that replaces the last entry of a map with an empty map.
+ */
 export function unlessEmpty<T>(map: T): T | undefined {
   return Object.keys(definedIn(map)).length === 0 ? undefined : map;
 }

@@ -52,6 +52,11 @@ describe("the 2020-07-08 components", () => {
     assert.equal(custom(result, "BucketClass").inputs["apiVersion"], "cosi.io/v1alpha1");
   });
 
+  it("omit the empty parameters of an access class, so that its last one can be removed", async () => {
+    const result = await greenfield({ accessClass: { parameters: {} } });
+    assert.deepEqual(topLevel(custom(result, "BucketAccessClass")), { provisioner, protocol: "s3" });
+  });
+
   it("write class arguments in the proposal's format", async () => {
     const result = await greenfield({
       bucketClass: {

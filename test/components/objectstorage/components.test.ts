@@ -96,6 +96,16 @@ describe("the components of objectstorage.k8s.io/v1alpha1", () => {
     });
   });
 
+  // The API server rejects the apply of an empty map to a class that has parameters.
+  it("omit the empty parameters of a class, so that its last one can be removed [OS1-010]", async () => {
+    const registered = await program({
+      bucketClass: { parameters: {} },
+      accessClass: { parameters: pulumi.secret({}) },
+    });
+    for (const kind of ["BucketClass", "BucketAccessClass"])
+      assert.equal("parameters" in custom(registered, kind).inputs, false, kind);
+  });
+
   it("pass claim and class values on for the Bucket object", async () => {
     const registered = await program();
     const { claim, bucketClass, bucketFields } = dynamic(registered, "ClaimBinding").inputs;
