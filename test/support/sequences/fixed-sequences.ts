@@ -241,6 +241,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the return from a late alias to a claim that had moved into a parent": `minio minio
+    staging add-claim slot=b unprotected delete=emptying; staging up-failing-rollout; staging wrap slot=b alias
+    staging late-alias slot=b by=name at=2 on=create`,
   "a class that changes to Retain, and a destroy": `minio minio
     staging add-claim slot=a delete=by-class access=rw; staging up; staging toggle-policy slot=a; staging up
     staging destroy`,

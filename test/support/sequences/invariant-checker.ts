@@ -59,7 +59,7 @@ export class InvariantChecker {
   readonly stacks: StackModel[] = [];
   readonly creators = new Map<Address, StackName>();
   /** Every run so far. */
-  readonly runs: Pick<Run, "command" | "result" | "keys">[] = [];
+  readonly runs: (Pick<Run, "command" | "result" | "keys"> & Pick<StackModel, "name" | "program">)[] = [];
   /** The runs whose result was right, and whose output was not. */
   readonly wrongMessages: Violation[] = [];
   observation: Observation = {
@@ -87,7 +87,7 @@ export class InvariantChecker {
     history: Pick<Run, "retries" | "reverts">,
   ): Promise<{ run: Run; stop: Stop | undefined }> {
     const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter });
-    this.runs.push({ command, result, keys });
+    this.runs.push({ name: stack.name, program: stack.program, command, result, keys });
     const secrets = await this.#secrets();
     const keyLocations = this.keyLocations(stack, stateAfter, secrets);
     const { before, after } = await this.#observe(stack.name, secrets);

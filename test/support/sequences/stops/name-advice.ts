@@ -58,11 +58,15 @@ export const nameAdvice: readonly Advice[] = [
   on("revertRename", (user, { urn, alias }) => addLaterAlias(user, nameInUrn(urn), alias)),
   on("addAlias", (user, { urn, former, alias }) => {
     if (user.stop.code !== "ForeignObject") return false;
-    const { program, inForce } = user.session.model;
+    const { program, name: stack } = user.session.model;
     const slotOf = ({ buckets }: Program, name: string) =>
       buckets.find((bucket) => [bucket, ...accessesOf(bucket)].some((each) => each.name === name))?.slot;
     const slot = slotOf(program, nameInUrn(urn));
-    const isRenamed = inForce.some((earlier) => slotOf(earlier, nameInUrn(former)) === slot);
+    // An object keeps its first name through every rename, so that name can be older than the programs in force.
+    const last = user.session.checker.runs.findLast(
+      (run) => run.name === stack && slotOf(run.program, nameInUrn(former)) !== undefined,
+    );
+    const isRenamed = last !== undefined && slotOf(last.program, nameInUrn(former)) === slot;
     return isRenamed && addAlias(user, nameInUrn(urn), alias);
   }),
   on("rename", (user, { urn, to }) =>
