@@ -40,6 +40,7 @@ export class StackState {
   #resources: Promise<unknown[] | undefined> | undefined;
   #parsed: readonly [unknown[], ExportedState] | undefined;
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
+  #skippingOption: Promise<string | undefined> | undefined;
 
   /**
    * Returns the stack's state, or `undefined` if it is unknown. Unknown does not mean empty.
@@ -70,6 +71,12 @@ export class StackState {
     if ((this.name ?? this.sampleUrn) === undefined) return Promise.resolve(undefined);
     // The CLI's output is not shown, because it may quote the state.
     return (this.#resources ??= this.#exportConfirmed().catch(() => undefined));
+  }
+
+  /** The option, such as `--target`, with which this run skips resources of the state. It does not start the CLI. */
+  skippingOption(): Promise<string | undefined> {
+    if (!this.exists) return Promise.resolve(undefined);
+    return (this.#skippingOption ??= findRunningCli().then((cli) => cli?.skippingOption));
   }
 
   /** True if a stored Secret belongs to the component with this URN below the stack, under its name or an alias. */

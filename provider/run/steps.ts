@@ -143,6 +143,9 @@ export class Steps {
     [true, false].map((isDynamic) => [isDynamic, new Map<string, MutableHistory>()]),
   );
 
+  /** The stored IDs of the entries that this run has checked or deleted. */
+  readonly #seen = new Set<ResourceId>();
+
   /** Call before a `check`. @param stored The inputs in the state, if the engine has passed any. */
   check<Inputs, Outputs>(
     [identity, inputs]: Call<Inputs>,
@@ -159,6 +162,7 @@ export class Steps {
     this.#set(id, history);
     if (stored !== undefined) {
       [history.entry, history.stored] = stored;
+      this.#seen.add(stored[0].id);
       this.#index(stored[0], history);
     }
     return history as History<Inputs, Outputs>;
@@ -211,6 +215,7 @@ export class Steps {
   /** Call before a `delete`. */
   delete<Inputs, Outputs>(identity: Identity): DeleteStep<Inputs, Outputs> {
     const history = this.of<Inputs, Outputs>(identity);
+    this.#seen.add(identity.id);
     const { phase, plan, entry = identity } = history;
     const isEarly = phase === "condemned" || phase === "new";
     // A failed update can leave a replaced entry beside its successor, and both share this history. The plan of this
@@ -242,6 +247,11 @@ export class Steps {
   of<Inputs = unknown, Outputs = Inputs>(identity: Identity): History<Inputs, Outputs> {
     const history = this.#find(identity) ?? this.#index(identity, start(identity));
     return history as History<Inputs, Outputs>;
+  }
+
+  /** True if this run has checked or deleted the state entry with this ID. */
+  hasSeen(entry: ResourceId): boolean {
+    return this.#seen.has(entry);
   }
 
   /** The histories of all resources, or of those of one type. A history can appear several times. */

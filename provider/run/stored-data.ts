@@ -3,8 +3,9 @@ import type { StoredProperties } from "../deletion/decision";
 import { stringAt } from "../kubernetes/fields";
 import { pathOf } from "../kubernetes/object";
 import { belowStack, isOwnComponentUrn, isOwnDynamicType, isOwnUrn } from "../util/type-token";
-import { readRecord } from "../util/values";
+import { isRecord, readRecord } from "../util/values";
 import { moveNotesInput, type MoveNotes } from "./data-moves";
+import { identifyBucket, type DriverResource, type ResourceId } from "./resource-id";
 
 /** An entry of the state, with decoded outputs. */
 export interface DataEntry {
@@ -30,6 +31,8 @@ export interface StoredData {
   readonly name: string | null;
   readonly seed: string | null;
   readonly byController: boolean;
+  /** Identifies its state entry. `null` in controller mode. */
+  readonly entry: ResourceId | null;
   /** The properties that decide whether its removal deletes the data. */
   readonly stored: StoredProperties & { readonly protectData: boolean };
   readonly notes: MoveNotes;
@@ -116,6 +119,7 @@ function describe({
     name: text(byController ? "bucketName" : "name"),
     seed: stringAt(outputs, "driver", "seed"),
     byController,
+    entry: isRecord(outputs["driver"]) ? identifyBucket(outputs as unknown as DriverResource).id : null,
     stored: {
       ...outputs,
       ...(retainOnDelete && { deletionPolicy: "Retain" }),

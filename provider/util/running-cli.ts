@@ -8,6 +8,8 @@ export interface RunningCli {
   readonly command: string;
   /** Its `--stack` option. Without one, it works on the selected stack. */
   readonly stack: string | undefined;
+  /** The option with which it skips some resources of the stack, if any. */
+  readonly skippingOption: string | undefined;
   /** Its working directory, if that can be read. */
   readonly folder: string | undefined;
 }
@@ -21,7 +23,7 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
       if (!/^pulumi([-_]?v?[\d.]+)?$/.test(basename(program))) continue;
       const command = isAbsolute(program) ? program : basename(program);
       const folder = await table.folder(pid).catch(() => undefined);
-      return { command, stack: stackOption(await table.args(pid)), folder };
+      return { command, ...optionsIn(await table.args(pid)), folder };
     }
   } catch {
     // The search has reached another user's process, or the system has no process table that it can read.
@@ -29,9 +31,14 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
   return undefined;
 }
 
-function stackOption(args: string[]): string | undefined {
-  const { values } = parseArgs({ args, options: { stack: { type: "string", short: "s" } }, strict: false });
-  return typeof values.stack === "string" ? values.stack.replace(/^=/, "") : undefined;
+function optionsIn(args: string[]): Pick<RunningCli, "stack" | "skippingOption"> {
+  const options = { stack: { type: "string", short: "s" }, target: { type: "string", short: "t" } } as const;
+  const { values } = parseArgs({ args, options, strict: false });
+  const skipping = ["target", "target-replace", "exclude"].find((name) => name in values);
+  return {
+    stack: typeof values.stack === "string" ? values.stack.replace(/^=/, "") : undefined,
+    skippingOption: skipping && `--${skipping}`,
+  };
 }
 
 interface ProcessTable {

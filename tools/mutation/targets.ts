@@ -43,6 +43,7 @@ export const targets: readonly Target[] = [
   guard("provider/pulumi/left-data.ts"),
   guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
+  guard("provider/resources/bucket/removing/skipped-users.ts"),
   guard("provider/resources/bucket/settings/resent-parameters.ts"),
   guard("provider/pulumi/replaced-provider.ts"),
   guard("cli/repair-provider/repair.ts"),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../tools/local/postgres";
 import { environmentOf } from "../../../tools/local/postgres-access";
+import { adopters, declare, driver } from "../../support/adopters";
 import { reviewOf } from "../../support/cli/review";
 import { query } from "../../support/drivers/postgres-query";
 import { useMemoryStack } from "../../support/memory-stack";
@@ -9,43 +10,15 @@ import { seedObjects } from "../../support/sequences/stores/test-store";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 const namespace = "staging";
-const driver = { $resource: "driver" };
-const declare = (type: string, name: string, args: object): Declaration => ({ type, name, args });
 const disposable = { driver, deletionPolicy: "Delete", settings: { emptyOnDelete: true } };
 const owner = declare("Bucket", "owner", { ...disposable, name: "photos" });
 const other = declare("Bucket", "other", { driver, name: "videos" });
-const app = (existingBucketId: string) => [
-  declare("AppBucket", "app", { namespace, driver, existingBucketId }),
-];
+const app = adopters["an AppBucket"];
 const failingDelete = (at: number) => ({ stepFault: { at, on: "delete" } });
 const retained = /bucket photos: is retained, although its policy is "Delete"/;
 
 describe("an update that removes a bucket's owner and moves its adopter, on fake servers [DATA-016]", () => {
   const { store, run, up, failingUp } = useMemoryStack();
-  const adopters: Record<string, (bucket: string) => Declaration[]> = {
-    "an AppBucket": app,
-    "a Bucket": (existingBucketId) => [declare("Bucket", "app", { driver, existingBucketId })],
-    "a BucketClaim": (existingBucketId) => [
-      declare("objectstorage.BucketClass", "gold", { driver }),
-      declare("objectstorage.Bucket", "static", {
-        bucketClass: { $resource: "gold" },
-        existingBucketId,
-        protocols: ["S3"],
-      }),
-      declare("objectstorage.BucketClaim", "app", {
-        namespace,
-        protocols: ["S3"],
-        existingBucket: { $resource: "static" },
-      }),
-    ],
-    "an ObjectBucketClaim": (bucketName) => [
-      declare("objectbucket.StorageClass", bucketName, { driver, parameters: { bucketName } }),
-      declare("objectbucket.ObjectBucketClaim", "app", {
-        namespace,
-        storageClass: { $resource: bucketName },
-      }),
-    ],
-  };
   async function deploy(adopter: readonly Declaration[]) {
     await up([owner, other]);
     await up([owner, other, ...adopter]);

@@ -59,6 +59,16 @@ describe("the reader of the stack's state, under a fake CLI", function () {
     assert.deepEqual(await read({ sampleUrn: urn }, []), [{ urn, stack: "" }]);
   });
 
+  it("finds the option with which the running CLI skips resources [DATA-016]", async () => {
+    const code = provider.replace(".resources()", ".skippingOption()");
+    const optionOf = (...args: string[]) => read({}, args, "exit 1", code);
+    for (const args of [["--target", urn], [`--target=${urn}`], ["-yt", urn]])
+      assert.equal(await optionOf(...args), "--target");
+    assert.equal(await optionOf("--target-replace", urn), "--target-replace");
+    assert.equal(await optionOf("-s", "test", `--exclude=${urn}`), "--exclude");
+    assert.equal(await optionOf("-stest", "--replace", urn, "--exclude-protected"), "unknown");
+  });
+
   it("distinguishes an empty state from a failure, other output and another stack", async () => {
     const known = { name: "acme/shop/prod" };
     assert.deepEqual(await read(known, [], `echo '{ "deployment": {} }'`), []);

@@ -241,6 +241,11 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "--target for the removal of an owner whose bucket another resource has adopted": `minio minio
+    staging add slot=a bucket=photos delete=emptying; staging up; staging adopt slot=b bucket=photos; staging up
+    staging remove slot=a; staging up-target slot=a`,
+  "--target for the removal of a bucket that nothing else uses": `minio minio
+    staging add slot=a delete=emptying; staging add slot=b; staging up; staging remove slot=a; staging up-target slot=a`,
   "the return from a late alias to a claim that had moved into a parent": `minio minio
     staging add-claim slot=b unprotected delete=emptying; staging up-failing-rollout; staging wrap slot=b alias
     staging late-alias slot=b by=name at=2 on=create`,

@@ -44,6 +44,7 @@ import {
   warnOfBothCopies,
   warnOfPossibleOriginal,
 } from "./responding-store";
+import { rejectSkippedUser } from "./skipped-users";
 import { adoptionAdvice } from "../creating/retained-data";
 import { policyInput, warnOfRetainInProgram } from "../planning/retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "../settings/settings";
@@ -125,7 +126,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
  * Decides from the state and the program alone, before any Kubernetes object is changed.
  *
  * @throws CosiError `DataProtected` if an option replaces a protected bucket, or if the removal reverts a rename.
- * `DataLeftBehind` if an alias for the bucket has come too late.
+ * `DataLeftBehind` if an alias for the bucket has come too late. `OwnershipUnclear` if `--target` hides one of its users.
  */
 async function decideByProgram(
   ctx: RunContext,
@@ -147,6 +148,7 @@ async function decideByProgram(
   if (action === "delete" && outputs.nothingMade !== true) {
     const subject = `The ${contractTerms(outputs.driver).object} ${outputs.name}`;
     await rejectDeletionByRevert(ctx, declaredUrn(outputs), subject, outputs);
+    await rejectSkippedUser(ctx, outputs);
   }
   const { bucketId, name, driver } = outputs;
   if (action === "retain" && reason !== "inUse" && bucketId !== null && outputs.bucketMissing !== true) {

@@ -335,8 +335,7 @@ function asksForDeletion(run: Run, address: Address): boolean {
     const current = stack.state.filter(
       ({ isComplete, outputs }) => isComplete || !outputs["existingBucketId"],
     );
-    const users = declarationsFor(address, [stack.program], current);
-    return users.every((user) => knownFaults.targetHidesAdopter.explains(run, user));
+    return declarationsFor(address, [stack.program], current).length === 0;
   });
 }
 

@@ -74,16 +74,6 @@ export const knownFaults = {
     explains: (key: Key, address: Address) => key.lostBuckets.has(address),
   },
 
-  targetHidesAdopter: {
-    entry: "`--target` and `--exclude` can delete a bucket that the same stack has adopted.",
-    sequence: `minio minio
-      staging add slot=a bucket=photos delete=emptying; staging up; staging adopt slot=b bucket=photos; staging up
-      staging remove slot=a; staging up-target slot=a`,
-    /** @param user A declaration that still uses the deleted bucket. */
-    explains: ({ command: { target } }: Run, user: BucketSpec) =>
-      target !== undefined && user.slot !== target,
-  },
-
   importOrphansKey: {
     entry: "The import of an older state can leave a key valid without a warning.",
     sequence: `minio minio

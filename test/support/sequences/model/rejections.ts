@@ -170,6 +170,16 @@ const reasons: Readonly<Record<string, Reason>> = {
     },
   },
 
+  "--target deletes a bucket that the state gives to another resource too": {
+    error: /\[OwnershipUnclear\] .*--target/,
+    applies: ({ command, stack }) => {
+      const ids = stack.state
+        .filter(({ urn }) => urn.includes("cosi:Bucket::"))
+        .map(({ outputs }) => outputs["bucketId"]);
+      return command.target !== undefined && new Set(ids).size < ids.length;
+    },
+  },
+
   "somebody else has a bucket's name": {
     error: /\[(BucketAlreadyExists|OtherOwner)\]|not created by this driver/,
     applies: (run) =>
