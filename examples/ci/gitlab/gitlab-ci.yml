@@ -88,7 +88,7 @@ plan:
     - *kubeconfig
     - line=$(mktemp) && printf '%s\n' "$ALLOW" > "$line"
     - >-
-      node_modules/.bin/pulumi-cosi review --fail-on workload-disrupted
+      node_modules/.bin/pulumi-cosi review --fail-on data-loss,workload-disrupted
       --description "$line" -- --stack "$STACK" --save-plan plan.json
   artifacts: { paths: [plan.json], expire_in: 1 day }
 

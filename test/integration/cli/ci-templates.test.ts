@@ -184,9 +184,9 @@ describe("the CI templates", () => {
 
         const manual = byHand(printed);
         const merged = await deploy("up.yml", own);
-        const stopsGitHub = ["data-loss", "workload-disrupted"].includes(category);
-        assert.equal(merged.failed, stopsGitHub ? "Plan" : undefined);
-        if (stopsGitHub) {
+        const stops = ["data-loss", "workload-disrupted"].includes(category);
+        assert.equal(merged.failed, stops ? "Plan" : undefined);
+        if (stops) {
           assert.equal(printedLine(merged.summary), printed);
           assert.equal((await deploy("up.yml", both, manual)).failed, "Plan");
           assert.equal((await deploy("up.yml", own, manual)).output["Up"], "applied\n");
@@ -196,7 +196,7 @@ describe("the CI templates", () => {
           setPreview(steps);
           return gitLab(`${gitLabScript("plan")}\n${gitLabScript("apply")}`, { ALLOW });
         };
-        if (category === "workload-disrupted") {
+        if (stops) {
           const [stopped, other] = [await plan(own, ""), await plan(both, printed)];
           assert.deepEqual([stopped.code, printedLine(stopped.text), other.code], [1, printed, 1]);
         }
