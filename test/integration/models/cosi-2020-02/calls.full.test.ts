@@ -68,6 +68,7 @@ describe("the driver of a Bucket (COSI proposal of 2020-02-27)", function () {
         "user-agent",
         "pulumi-cosi-owner",
         "pulumi-cosi-request",
+        "pulumi-cosi-call",
         "pulumi-cosi-expected-owners-bin",
       ];
       assert.deepEqual(
