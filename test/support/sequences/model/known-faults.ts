@@ -256,13 +256,13 @@ export const knownLimits = {
     explains: ({ stack }: Run) => stack.inForce.length > 1,
   },
 
-  /** `--target` and `--replace` hide from the provider that a resource has adopted the bucket until this update. */
+  /** `--replace` hides from the provider that a resource has adopted the bucket until this update. */
   optionHidesFormerAdopter: {
     page: "docs/deletion-reference.md#when-data-in-use-can-be-deleted",
     sequence: `minio minio
       staging add slot=a delete=emptying; staging share slot=c of=a; staging up
       staging remove slot=a; staging add slot=c bucket=photos; staging up-replace slot=c`,
-    explains: ({ command }: Run) => command.target !== undefined || command.replace !== undefined,
+    explains: ({ command }: Run) => command.replace !== undefined,
   },
 } satisfies Record<string, KnownLimit>;
 
