@@ -736,6 +736,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the return from a late alias to a claim that had moved into a parent": ["DataProtected"],
   "the import of a state from before a claim's access was added, under its Pods": ["OldKeyHeld"],
   "the revert of a rename without the opposite alias, while Pods hold a waiting key": ["OldKeyHeld"],
   "the import of a state from before the Secret of a claim's access was replaced": ["ForeignObject"],
