@@ -291,7 +291,8 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     assert.deepEqual([asTeam.code, asTeam.out], [3, ""]);
     assert.match(asTeam.err, /list BucketClaim.*403/);
 
-    const list = page.blocks("ts").find((block) => block.startsWith("const buckets")) ?? assert.fail();
+    const operations = new Page("examples/self-service/README.md").blocks("ts");
+    const list = operations.find((block) => block.startsWith("const buckets")) ?? assert.fail();
     // The same update issues the key of the next test.
     const shared = page.blocks("ts").find((block) => block.includes('accessMode: "ro"')) ?? assert.fail();
     env.setBucketList(

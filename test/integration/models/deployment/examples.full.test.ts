@@ -179,7 +179,7 @@ describe("the example of a bucket and a database, on real backends and a real AP
   });
 
   it("can be previewed with the remaining snippets of the documentation page", async () => {
-    const page = new Page("docs/deployments.md");
+    const page = new Page("docs/database-reference.md");
     // Skip the snippet that must precede the first component.
     const parts = page.programParts().filter((part) => !part.includes("install("));
     const other = await Stack.create({ source: afterExample(example, parts) }, quickProgram);
