@@ -45,6 +45,9 @@ Options:
   --allow <code>:<name>
                    Accept a deliberate finding, such as extra-group:auditors or overdue:photos.
                    Repeat it, or separate several with commas
+  --allow-unreachable
+                   Do not fail if this machine cannot reach the store to try a key of controller
+                   mode or of another vendor's driver
   --json           Print JSON
   -h, --help       Show this help
 
@@ -57,6 +60,7 @@ const flags = {
   state: { type: "string" },
   offline: { type: "boolean", default: false },
   allow: { type: "string", multiple: true },
+  "allow-unreachable": { type: "boolean", default: false },
   json: { type: "boolean", default: false },
   help: { type: "boolean", short: "h", default: false },
 } as const;
@@ -94,6 +98,7 @@ export const command: Command = {
       now: view.now,
       accesses,
       listsOthers: name !== undefined,
+      allowsUnreachable: values["allow-unreachable"],
     }).finally(() => {
       showProgress("", terminal);
       return ctx?.connections.close();

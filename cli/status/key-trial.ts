@@ -1,7 +1,7 @@
 // Tries the S3 keys that no driver checks: those of controller mode, of other drivers and of `existingAccount`.
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
 import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
-import type { Unknown } from "../../provider/keys/lineage";
+import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { retainedAccount } from "../../provider/resources/bucket-access/adopting/existing-account";
 import { KeyVerifier } from "../../provider/resources/bucket-access/checking/key-verifier";
 import {
@@ -31,17 +31,24 @@ export interface TriedKey {
   } & Pick<ProbeResult, "outcome" | "cause">;
 }
 
-/** How long all keys of an endpoint wait for it together. */
-const waitMilliseconds = 4500;
+/** How long all keys of an endpoint wait for it together. The wait is short if no check fails for lack of a response. */
+const waitMilliseconds = { required: 20_000, optional: 4500 };
+
+const unreachableAdvice = "If this machine is not meant to reach that address, pass --allow-unreachable.";
 
 export class KeyTrials {
   /** For each endpoint, the end of the wait, unless a store has responded there since it began. */
   readonly #waits = new Map<string, { end: number; failure?: ProbeResult }>();
 
-  constructor(private readonly ctx: RunContext) {}
+  /** @param allowsUnreachable This machine may have no route to the address that workloads use. */
+  constructor(
+    private readonly ctx: RunContext,
+    private readonly allowsUnreachable: boolean,
+  ) {}
 
   /**
-   * This machine may have no route to the store, and a valid key may lack the right to list, so no check fails.
+   * The check fails only if a request gets no usable response. A denial does not fail it, because a valid key may lack
+   * the right to list.
    *
    * @param apiServer Returns the URL at which the command reaches the cluster of the access.
    * @returns `undefined` if the access has no S3 key.
@@ -66,7 +73,7 @@ export class KeyTrials {
       );
     const pathStyle = key.pathStyle ?? !isAmazonEndpoint(endpoint);
     const target = { ...key, endpoint, pathStyle };
-    return judge(access, target, await this.#send(target));
+    return this.#failedIfUnanswered(judge(access, target, await this.#send(target)));
   }
 
   async #tryAtDriver(access: StoredAccess): Promise<TriedKey | undefined> {
@@ -77,18 +84,32 @@ export class KeyTrials {
       return this.#send(target);
     });
     const [target] = sent;
-    if (result === undefined || target === undefined) return result && unknown(result.detail);
+    if (result === undefined) return undefined;
+    // Either the key cannot be tried, or the Driver's port forward has failed.
+    if (target === undefined)
+      return { key: { reason: result.detail, isPermanent: result.outcome !== "unreachable" } };
     const tried = judge(access, target, result);
     // The driver's own signatures pass at this address, and the user has supplied the secret.
     const isMistyped = result.outcome === "badSignature" && retainedAccount(outputs) !== undefined;
-    return isMistyped ? { ...tried, key: "rejected" } : tried;
+    return isMistyped ? { ...tried, key: "rejected" } : this.#failedIfUnanswered(tried);
+  }
+
+  #failedIfUnanswered(tried: TriedKey): TriedKey {
+    const { key, trial } = tried;
+    if (this.allowsUnreachable || !isUnchecked(key) || trial === undefined || !isUnanswered(trial))
+      return tried;
+    return {
+      trial,
+      key: { reason: `${key.reason.replace(/\.$/, "")}. ${unreachableAdvice}`, isPermanent: false },
+    };
   }
 
   async #send(target: ProbeTarget): Promise<ProbeResult> {
     // Loading the client must not use up the wait.
     await import("@aws-sdk/client-s3");
     const { endpoint } = target;
-    const wait = this.#waits.get(endpoint) ?? { end: Date.now() + waitMilliseconds };
+    const limit = waitMilliseconds[this.allowsUnreachable ? "optional" : "required"];
+    const wait = this.#waits.get(endpoint) ?? { end: Date.now() + limit };
     this.#waits.set(endpoint, wait);
     const timedOut = { outcome: "unreachable", detail: `${endpoint} did not respond in time` } as const;
     const remaining = wait.end - Date.now();
@@ -97,11 +118,15 @@ export class KeyTrials {
     const result = await probeBucket(target, remaining);
     if (signal.aborted) wait.end = 0;
     // The failure is reused for the endpoint's other keys, so it must never be a response about this key.
-    if (result.outcome === "unreachable" || (result.outcome === "inconclusive" && result.cause === undefined))
-      return (wait.failure = signal.aborted ? timedOut : result);
+    if (isUnanswered(result)) return (wait.failure = signal.aborted ? timedOut : result);
     this.#waits.delete(endpoint);
     return result;
   }
+}
+
+/** True for a network error, and for a response that says nothing about the key, such as a proxy's error. */
+function isUnanswered({ outcome, cause }: Pick<ProbeResult, "outcome" | "cause">): boolean {
+  return outcome === "unreachable" || (outcome === "inconclusive" && cause === undefined);
 }
 
 function judge(access: StoredAccess, { endpoint, bucket }: ProbeTarget, result: ProbeResult): TriedKey {

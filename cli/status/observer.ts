@@ -92,10 +92,11 @@ export class Observer {
   constructor(
     private readonly ctx: RunContext,
     private readonly resources: readonly ExportedResource[],
+    { allowsUnreachable = false } = {},
   ) {
     this.#workloads = new WorkloadIndex(ctx);
     this.#reach = new ReachObserver(ctx);
-    this.#trials = new KeyTrials(ctx);
+    this.#trials = new KeyTrials(ctx, allowsUnreachable);
   }
 
   /** For each bucket of an observed access, everyone who can reach it. */

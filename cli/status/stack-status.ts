@@ -31,6 +31,8 @@ export interface StatusOptions {
   readonly accesses?: readonly StoredAccess[];
   /** Also lists the others who can reach each bucket, which can take several requests for each user of the store. */
   readonly listsOthers?: boolean;
+  /** A key that no driver checks stays unknown, without a failed check, if its store does not respond. */
+  readonly allowsUnreachable?: boolean;
 }
 
 /**
@@ -40,9 +42,15 @@ export interface StatusOptions {
  */
 export function statusOf(
   resources: readonly ExportedResource[],
-  { ctx, now, accesses = storedAccesses(resources), listsOthers = false }: StatusOptions,
+  {
+    ctx,
+    now,
+    accesses = storedAccesses(resources),
+    listsOthers = false,
+    allowsUnreachable = false,
+  }: StatusOptions,
 ): Promise<AccessStatus[]> {
-  const observer = ctx && new Observer(ctx, resources);
+  const observer = ctx && new Observer(ctx, resources, { allowsUnreachable });
   const queues = new Map<string, LimitFunction>();
   const mask = (text: string) => ctx?.log.secrets.apply(text) ?? text;
   return Promise.all(

@@ -88,10 +88,14 @@ function describeStack(fixtures: Fixtures, name: StackName, { steps, engine }: E
         proxy.actionFor = () => "refuse";
         const viaProxy = { HTTPS_PROXY: proxy.endpoint, NO_PROXY: "127.0.0.1" };
         const env = { ...environment.env, ...variables, ...viaProxy, PATH };
-        const { code, text, stdout } = await runProgram(process.execPath, [cli, "status", "--json"], {
-          cwd,
-          env,
-        }).finally(() => proxy.stop());
+        const { code, text, stdout } = await runProgram(
+          process.execPath,
+          [cli, "status", "--json", "--allow-unreachable"],
+          {
+            cwd,
+            env,
+          },
+        ).finally(() => proxy.stop());
         assert.ok(code <= 1, text);
         const accesses = accessesIn({ out: stdout });
         assert.notEqual(accesses.length, 0);

@@ -126,7 +126,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     ] as const) {
       for (const body of ["", reason, `<html><title>${reason}</title></html>`, `{"Code":"${reason}"}`]) {
         respondWith({ status: code, body });
-        await expect("0 unknown");
+        await expect("3 unknown");
       }
     }
     respondWith(storeError(401, "Unauthorized", "Unauthorized"));
@@ -245,7 +245,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     await up(claimed({ bucketAccessClassName, rotation: { trigger: 2 }, endpointOverride: proxy.endpoint }));
     for (const body of ["", "AccessDenied", "<html><title>403 Forbidden</title></html>"]) {
       respondWith({ status: 403, body });
-      await expect("0 unknown");
+      await expect("3 unknown");
     }
   });
 
@@ -346,7 +346,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     assert.deepEqual([(await status(undefined, "--offline")).verdict, requests], ["0 unknown", []]);
     for (const code of [307, 403]) {
       respondWith({ status: code, body: "", headers: { location: `${proxy.endpoint}/elsewhere` } });
-      await expect("0 unknown");
+      await expect("3 unknown");
       assert.equal(requests.length, 1);
     }
 
@@ -355,9 +355,24 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     const copies = Array.from({ length: 40 }, (_, copy) =>
       entries.map(({ urn, outputs }) => ({ urn: `${urn}${copy}`, outputs })),
     );
-    assert.equal((await status(copies.flat())).verdict, "0 unknown");
+    assert.equal((await status(copies.flat(), "--allow-unreachable")).verdict, "0 unknown");
     // The command checks 16 accesses at a time.
     assert.ok(requests.length > 0 && requests.length <= 16, `${requests.length} requests`);
+  });
+
+  it("fails the check if the store is down, unless this machine is not meant to reach it", async () => {
+    const stopped = await startFaultProxy(env.store.endpoint);
+    await up(claimed({ endpointOverride: stopped.endpoint }));
+    await stopped.stop();
+    await expect("3 unknown", "pass --allow-unreachable");
+    assert.equal((await status(undefined, "--allow-unreachable")).verdict, "0 unknown");
+
+    await up(claimed({ endpointOverride: proxy.endpoint }));
+    respondWith(storeError(503, "ServiceUnavailable"));
+    await expect("3 unknown", "ServiceUnavailable");
+    respondWith("pass");
+    await deleteKey();
+    assert.equal((await status(undefined, "--allow-unreachable")).verdict, "1 dead dead-key");
   });
 
   it("leaves a key unknown at an untrusted certificate, and trusts caBundle", async () => {
@@ -370,7 +385,7 @@ describe("pulumi-cosi status for a team, on MinIO with a simulated engine and st
     stops.unshift(tls.stop.bind(tls));
     const endpointOverride = `https://127.0.0.1:${tls.port}`;
     await up(claimed({ endpointOverride }));
-    await expect("0 unknown", "certificate");
+    await expect("3 unknown", "certificate");
     await up(claimed({ endpointOverride, caBundle: authority.cert }));
     await expect("0 works");
   });

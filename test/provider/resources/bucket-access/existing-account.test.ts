@@ -144,12 +144,12 @@ describe("an access with an existing account", () => {
       const stored = { ...outputs, driver: { ...driverReference(driver.endpoint), environment } };
       const urn = "urn:pulumi:dev::shop::pulumi-nodejs:dynamic/cosi:BucketAccess::photos-rw";
       const { code, out } = await runStatus([{ urn, outputs: stored }]);
-      assert.match(out, /Cannot check key:/);
+      assert.match(out, /Failed to check key:/);
       return [code, ...requests.splice(0)];
     }
     try {
-      assert.deepEqual(await tryWith({}), [0, "state"]);
-      assert.deepEqual(await tryWith({ [s3Variables.endpoint]: `${address}/driver` }), [0, "driver"]);
+      assert.deepEqual(await tryWith({}), [3, "state"]);
+      assert.deepEqual(await tryWith({ [s3Variables.endpoint]: `${address}/driver` }), [3, "driver"]);
     } finally {
       server.close();
     }
