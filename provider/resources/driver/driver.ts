@@ -156,7 +156,7 @@ export interface DriverArgs {
   largeFields?: pulumi.Input<boolean>;
   /**
    * Tries each S3 key against the store after a grant, after a revoke and on refresh. No object is written. `false` turns
-   * off every such request, also the trial of a key in `existingAccount`.
+   * off every such request, also the trial of a key in `existingAccount` and that of a revoked database login.
    *
    * @default A key is tried only where a wrong result would otherwise go unnoticed.
    */

@@ -8,6 +8,7 @@ import { digest } from "../../../util/values";
 import { servesExtension } from "../../driver/capabilities";
 import type { DriverSettings } from "../credentials/store-address";
 import type { CheckedInputs } from "../inputs";
+import { postgresLoginIn, probeLogin } from "./login-probe";
 import { addressOf, probeTargets, withImpliedAddress } from "./probe-targets";
 import { keepsWorking, repeatProbe, revokeSeconds } from "./repeated-probe";
 import { routedProbe } from "./routed-probe";
@@ -47,7 +48,7 @@ export class KeyVerifier {
   }
 
   /**
-   * Tries a key that a `trigger` has replaced, after its revoke. The bundled drivers read the account back themselves, and
+   * Tries an S3 key or a PostgreSQL login that a `trigger` has replaced, after its revoke. The bundled drivers read the account back themselves, and
    * `verifyCredentials` has a stricter check or turns both off.
    */
   static async stillWorks(
@@ -58,8 +59,10 @@ export class KeyVerifier {
     if (!isDefault || servesExtension(ctx, access.driver) || process.env[overrideVariable] === "false")
       return false;
     const verifier = KeyVerifier.of(ctx, access, access.granted);
-    if (verifier === undefined) return false;
-    return keepsWorking(ctx, access.logicalName, () => verifier.probe(), verifier.limited(revokeSeconds));
+    const login = postgresLoginIn(access.granted);
+    const probe = login ? () => probeLogin(login) : verifier && (() => verifier.probe());
+    if (probe === undefined) return false;
+    return keepsWorking(ctx, access.logicalName, probe, limited(ctx, access, revokeSeconds));
   }
 
   /**
@@ -238,7 +241,7 @@ export class KeyVerifier {
   }
 
   private limited(seconds: number): number {
-    return Math.min(seconds, this.ctx.drivers.current(this.access.driver).retryBudgetSeconds ?? seconds);
+    return limited(this.ctx, this.access, seconds);
   }
 
   private probeWhile(
@@ -260,6 +263,10 @@ export class KeyVerifier {
     }
     return result;
   }
+}
+
+function limited(ctx: RunContext, { driver }: CheckedInputs, seconds: number): number {
+  return Math.min(seconds, ctx.drivers.current(driver).retryBudgetSeconds ?? seconds);
 }
 
 function runsBundledDriver(ctx: RunContext, reference: DriverReference): boolean {

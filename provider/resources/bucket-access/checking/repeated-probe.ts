@@ -24,7 +24,7 @@ export async function repeatProbe(
   return result;
 }
 
-/** True if a revoked key still lists its bucket after the given time. No other response proves that it works. */
+/** True if a revoked key still lists its bucket, or opens its database, after the given time. No other response proves that it works. */
 export async function keepsWorking(
   ctx: RunContext,
   access: string,

@@ -7,6 +7,7 @@ import type * as config from "../../../../drivers/s3/config";
 import type * as services from "../../../../drivers/s3/services";
 import type * as driver from "../../../../drivers/s3/core/driver";
 import type * as store from "../../../../drivers/s3/core/store";
+import type { PostgresLogin } from "../../../../provider/contracts/credentials/postgres";
 import type { ChannelSettings } from "../../../../provider/driver/connect/channel";
 import type * as supervised from "../../../../provider/driver/process/supervised-driver";
 import type * as kubernetesError from "../../../../provider/kubernetes/kubernetes-error";
@@ -106,6 +107,15 @@ export function wireInMemory(
   // The fake store checks no signatures, so it would take a signed request for the administrator's.
   replace(built("provider/resources/bucket-access/checking/s3-probe"), "probeBucket", (target: ProbeTarget) =>
     probe(stores, target),
+  );
+  replace(
+    built("provider/resources/bucket-access/checking/login-probe"),
+    "probeLogin",
+    ({ user, password }: PostgresLogin) =>
+      Promise.resolve({
+        outcome: databases?.passwords.get(user) === password ? "accepted" : "rejected",
+        detail: user,
+      }),
   );
 
   replace(built("provider/kubernetes/transport"), "openTransport", (log: Logger) =>
