@@ -43,7 +43,7 @@ export class KeyTrials {
   /** @param allowsUnreachable This machine may have no route to the address that workloads use. */
   constructor(
     private readonly ctx: RunContext,
-    private readonly allowsUnreachable: boolean,
+    private readonly allowsUnreachable = false,
   ) {}
 
   /**
