@@ -227,7 +227,7 @@ export async function diff(
     }
   } else if (model.bucket !== undefined && !(olds.lost && news.protectData === false)) {
     if (reason === "program") await model.bucket.checkReplacement?.(ctx, { olds, news }, changed);
-    planClaimReplacement(ctx, model, olds, news, changed);
+    planClaimReplacement(ctx, model, { olds, news }, changed, reason);
   }
   if (!rotates) {
     const accessClassName = history.options.__accessClassName;
@@ -304,9 +304,9 @@ function planPrecondition(
 function planClaimReplacement(
   ctx: RunContext,
   model: ControlledKind,
-  olds: ControlledOutputs,
-  news: ControlledInputs,
+  { olds, news }: Pick<Replacement, "olds" | "news">,
   changed: readonly string[],
+  reason: DiffStep["reason"],
 ): void {
   const policy = observedPolicy(olds.deletionPolicy);
   const isProtected = olds.protectData !== false || news.protectData !== false;
@@ -322,6 +322,8 @@ function planClaimReplacement(
   const empty = emptyDataOf(model, news);
   if (decision.action !== "retain" || !olds.ready || empty === undefined || keepsBucket(model, olds, news))
     return;
+  // A name that a preview does not know may prove the same. The update then calls `diff` again.
+  if (reason === "program" && changed.every((input) => isUnknown(fieldAt(news, input)))) return;
   const { resource } = ctx.steps.of<ControlledInputs>(identifyControlled(olds)).inputs ?? news;
   const { bucketName = "", bucketId = bucketName } = olds;
   rejectEmptyReplacement(ctx, {

@@ -207,7 +207,7 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
   it("moves an AppBucket of Rook with its data, by the bucketName in the error [DATA-019]", async () => {
     const stack = await executor.createStack("rook");
     const [first, second] = team.namespaces;
-    function runIn(namespace: string, more = {}) {
+    function runIn(namespace: unknown, more = {}) {
       const args = { namespace, storageClassName: "safe", ...more };
       const program = [{ type: "AppBucket", name: "photos", args }];
       return stack.run({ command: "up", program, variables: env.cluster.variables });
@@ -219,6 +219,9 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
       return { output, secret: { ...secret, AWS_REGION: env.store.region } };
     }
     await application.write((await deployIn(first)).secret);
+    // Only the update knows whether a namespace that the preview lacks is another one.
+    succeeded(await runIn({ $late: first }));
+    assertCode((await runIn({ $late: second })).output, "DataLeftBehind", "The change to namespace");
     const { output: error } = await runIn(second);
     assertCode(error, "DataLeftBehind", "The change to namespace");
     const [, bucketName = assert.fail(error)] = /set bucketName: "(\S+)", and/.exec(error) ?? [];

@@ -7,7 +7,10 @@ export interface Reference {
   readonly output?: string;
 }
 
-/** A resource of the program, as JSON. Arguments and options can contain references, and `{ $output: value }`. */
+/**
+ * A resource of the program, as JSON. Arguments and options can contain references, `{ $output: value }`, and
+ * `{ $late: value }` for an output that a preview does not know.
+ */
 export interface Declaration {
   /** The path of a class that `pulumi-cosi` exports, `FakeWorkload`, `Parent` or `Script`. */
   readonly type: string;
