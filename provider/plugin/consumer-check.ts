@@ -43,6 +43,8 @@ export function coreOutline(urn: string, { existingBucketId, existingDeploymentI
 /** The fields that a registration has in each of the engine's requests. */
 type Registration = Pick<ConstructRequest, "getType" | "getName" | "getParent">;
 
+const coreAccess = /^cosi:index:(Bucket|Deployment)Access$/;
+
 export class ConsumerCheck {
   /** The new data that each access reaches, by the access's URN. */
   readonly #reached = new Map<string, ReadonlySet<NewData>>();
@@ -56,10 +58,15 @@ export class ConsumerCheck {
 
   /** Runs the construction of a component. The component's consumers wait for the result. */
   async during<Result>(request: ConstructRequest, construct: () => Promise<Result>): Promise<Result> {
-    this.ctx.moves.declare(urnsOf(request, request.getAliasesList()));
+    this.#declare(urnsOf(request, request.getAliasesList()), request.getDependenciesList());
+    const watch = async () => {
+      if (this.ctx.moves.unchecked.size > 0)
+        await (this.#registered ??= this.#register(request.getMonitorendpoint()));
+    };
+    // The component may use a new core resource, or have new data itself.
+    await watch();
     const result = await construct();
-    if (this.ctx.moves.unchecked.size > 0)
-      await (this.#registered ??= this.#register(request.getMonitorendpoint()));
+    await watch();
     return result;
   }
 
@@ -128,6 +135,7 @@ export class ConsumerCheck {
     const used = new Set(this.#reached.get(urn));
     // This list includes the sources of all properties.
     const sources = request.getOptions()?.getDependsOnList() ?? [];
+    this.#declare(urns, sources);
     for (const source of sources.map(declaredUrn)) {
       const own = this.ctx.moves.unchecked.get(source);
       if (source !== urn) for (const data of own ? [own] : (this.#reached.get(source) ?? [])) used.add(data);
@@ -136,7 +144,19 @@ export class ConsumerCheck {
     const [namespace, name] = [properties["namespace"], properties["name"]].map(valueOf);
     const isSecret =
       isChild && type.endsWith(":Secret") && typeof namespace === "string" && typeof name === "string";
-    await this.#reject([...used], { consumers: [urns], secrets: isSecret ? [{ namespace, name }] : [] });
+    await this.#reject([...used], {
+      consumers: [urns],
+      secrets: isSecret ? [{ namespace, name }] : [],
+      checkedAccesses: sources.filter((source) => coreAccess.test(parseUrn(source).type)).map(belowStack),
+    });
+  }
+
+  /**
+   * A resource and its dependencies are in the program, even if the plugin has had no call for them. The transform precedes
+   * the resource's own calls, and `--target` skips the `check` of a core resource.
+   */
+  #declare(urns: readonly string[], dependencies: readonly string[]): void {
+    this.ctx.moves.declare([...urns, ...dependencies.map(declaredUrn)]);
   }
 
   async #reject(used: readonly NewData[], evidence: Evidence): Promise<void> {

@@ -13,7 +13,10 @@ import { childUrn, describeUrn, splitUrn } from "../util/type-token";
 import { containsUnknown, isUnknown, readRecord, sameValue } from "../util/values";
 
 /** What shows that an application would move to new data. */
-export type Evidence = Partial<Pick<Outline, "consumers" | "secrets">>;
+export interface Evidence extends Partial<Pick<Outline, "consumers" | "secrets">> {
+  /** Accesses that the consumers still use, and whose own `check` stops a move. The consumers do not leave their data. */
+  readonly checkedAccesses?: readonly string[];
+}
 
 /**
  * Call after the `check` of a resource with data. Only a new resource reads the state.
@@ -73,14 +76,15 @@ export function rejectMove(
   ctx: RunContext,
   graph: DataGraph,
   data: NewData,
-  { consumers = [], secrets = [] }: Evidence,
+  { consumers = [], secrets = [], checkedAccesses = [] }: Evidence,
 ): void {
+  const kept = graph.usedBy(checkedAccesses);
   const moves = [
     ...secrets.flatMap((secret) => movesOfSecret(graph, data, secret)),
     ...consumers.flatMap((urns) =>
       graph.usedBy(urns).map((old) => ({ old, user: describeUrn(urns[0] ?? "") })),
     ),
-  ].filter(({ old }) => wouldLeave(ctx, graph, data, old));
+  ].filter(({ old }) => !kept.includes(old) && wouldLeave(ctx, graph, data, old));
   // If a component moves with several buckets, each keeps its name.
   const move = moves.find(({ old }) => nameOf(old) === resourceName(data)) ?? moves[0];
   if (move !== undefined) throw moveError(ctx, data, move.old, move.user);

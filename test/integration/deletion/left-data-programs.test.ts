@@ -120,6 +120,38 @@ new k8s.core.v1.ConfigMap("web", { metadata: { namespace: "staging", name: "web"
         assert.deepEqual(await objectsIn(await bucketOfWorkload()), seedObjects);
       });
 
+      it("takes a bucket that the plugin sees late or never for declared, and stops a rename at an AppBucketAccess", async () => {
+        const driver = "${store.reference}";
+        const core = { type: "cosi:Bucket", properties: { driver } };
+        const app = { type: "cosi:AppBucket", properties: { namespace, driver } };
+        const program = (index: string, data = {}) => ({
+          chunks: core,
+          rules: core,
+          [index]: core,
+          photos: app,
+          key: { type: "cosi:BucketAccess", properties: { bucket: "${rules.reference}" } },
+          reader: {
+            type: "cosi:AppBucketAccess",
+            properties: { namespace, bucket: `\${${index}.reference}` },
+          },
+          web: {
+            type: "kubernetes:core/v1:ConfigMap",
+            properties: {
+              metadata: { namespace, name: "web" },
+              data: { a: "${chunks.bucketId}", b: "${key.accountId}", c: "${reader.secretName}", ...data },
+            },
+          },
+        });
+        write(program("index"));
+        await stack.succeed(quick);
+
+        const photos = { ...app, options: { dependsOn: ["${logs}"] } };
+        write({ ...program("index", { d: "${logs.bucketName}" }), logs: app, photos });
+        await stack.succeed(["preview", "--target", "**::logs", "--target", "**::web"]);
+        write(program("catalog"));
+        assert.match(await stack.fail(["preview"]), /\[DataLeftBehind\] AppBucketAccess reader would move/);
+      });
+
       it("stops the rename of a core bucket at its access, until the configuration has the move", async () => {
         const program = (name: string) => ({
           [name]: { type: "cosi:Bucket", properties: { driver: "${store.reference}" } },

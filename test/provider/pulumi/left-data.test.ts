@@ -294,6 +294,19 @@ describe("the check of new data [DATA-019]", () => {
     assert.throws(register, /moved the resource, revert the change/);
   });
 
+  it("does not count the data of an access that the consumer still uses, and that has its own check", async () => {
+    const key = "cosi:index:BucketAccess::key";
+    const access = { urn: prefix + key, parent: root, dependencies: [prefix + app("photos")] };
+    const outline = { consumers: [], isInPlugin: true };
+    const { ctx } = await check({ outline, state: [...stored("photos"), access, workload(key)] });
+    const [graph, data] = [(await ctx.state.read())?.data(), ctx.moves.unchecked.get(app("pictures"))];
+    assert.ok(graph && data);
+    rejectMove(ctx, graph, data, { consumers: [[web]], checkedAccesses: [key] });
+    assert.throws(() => {
+      rejectMove(ctx, graph, data, { consumers: [[web]] });
+    }, /DataLeftBehind/);
+  });
+
   it("says that it could not read the state, and repeats an unfinished check in the next run", async () => {
     const { notes, log } = await check({ state: "unreadable" });
     assert.deepEqual(notes, {});
