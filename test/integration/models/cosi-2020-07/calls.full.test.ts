@@ -305,7 +305,12 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     await steps.destroyAccess(access);
     await steps.destroyRequest(created);
     for (const call of workflow.driver.fake.calls) {
-      const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-expected-owners-bin"];
+      const known = [
+        "user-agent",
+        "pulumi-cosi-owner",
+        "pulumi-cosi-call",
+        "pulumi-cosi-expected-owners-bin",
+      ];
       const keys = Object.keys(call.metadata).filter((key) => !known.includes(key));
       assertOpaqueOwners(call);
       assert.deepEqual(keys, []);
