@@ -1,12 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-/** One MinIO server behind a ClusterIP Service. Deleting its namespace also deletes its volume claim. */
+/** One MinIO server behind a ClusterIP Service. */
 export function deployMinio(image: string, rootPassword: pulumi.Input<string>, provider: k8s.Provider) {
   const name = "minio";
   const labels = { app: name };
-  const namespace = new k8s.core.v1.Namespace("storage", { metadata: { name: "storage" } }, { provider })
-    .metadata.name;
+  // Deleting the namespace would delete the volume claim, and with it the retained data.
+  const namespace = new k8s.core.v1.Namespace(
+    "storage",
+    { metadata: { name: "storage" } },
+    { provider, retainOnDelete: true },
+  ).metadata.name;
 
   // A new password gives the Secret a new name, which restarts the server.
   const secretName = new k8s.core.v1.Secret(

@@ -1,12 +1,16 @@
 import * as k8s from "@pulumi/kubernetes";
 import type * as pulumi from "@pulumi/pulumi";
 
-/** One PostgreSQL server without TLS, behind a ClusterIP Service. Deleting its namespace also deletes its volume claim. */
+/** One PostgreSQL server without TLS, behind a ClusterIP Service. */
 export function deployPostgres(image: string, password: pulumi.Input<string>, provider: k8s.Provider) {
   const name = "postgres";
   const labels = { app: name };
-  const namespace = new k8s.core.v1.Namespace("databases", { metadata: { name: "databases" } }, { provider })
-    .metadata.name;
+  // Deleting the namespace would delete the volume claim, and with it the retained data.
+  const namespace = new k8s.core.v1.Namespace(
+    "databases",
+    { metadata: { name: "databases" } },
+    { provider, retainOnDelete: true },
+  ).metadata.name;
   const metadata = { namespace, name };
 
   // The image reads the password only at its first start. Run ALTER ROLE before you change it here.

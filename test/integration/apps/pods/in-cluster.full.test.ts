@@ -148,9 +148,17 @@ describe("examples/in-cluster, with MinIO and PostgreSQL in Pods and no other ro
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
-  it("revokes the key before it removes the store, in one destroy", async () => {
+  it("revokes the key before it removes the store, in one destroy that keeps the volumes", async () => {
     await stack.destroy();
     assert.deepEqual([keysAtStore(), migratingLogins()], [[], []]);
     assert.deepEqual((await stack.state()).resources, []);
+    for (const [name, claimedIn] of Object.entries({ minio: "storage", postgres: "databases" })) {
+      const path = `/api/v1/namespaces/${claimedIn}`;
+      for (const each of [path, `${path}/persistentvolumeclaims/data-${name}-0`])
+        assert.doesNotMatch(
+          JSON.stringify(await cluster().issuer.send("GET", each)),
+          /deletionTimestamp|NotFound/,
+        );
+    }
   });
 });
