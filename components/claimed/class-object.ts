@@ -126,12 +126,11 @@ function writeClass(
   notices: Pick<GuardArgs, "warnings" | "changeWarning">,
 ): pulumi.Output<string> {
   const guard = guardName(scope, kind, { ...notices, remembered: { driverName } });
+  // A plain map stays plain, so that one secret or unknown value does not hide the others.
+  const isPending = pulumi.Output.isInstance(args.parameters) || args.parameters instanceof Promise;
+  const written = isPending ? parameters.apply(unlessEmpty) : unlessEmpty(args.parameters);
   guardedResource(scope, guard, {
-    fields: {
-      driverName: guard.remembered["driverName"],
-      ...fields,
-      parameters: parameters.apply(unlessEmpty),
-    },
+    fields: { driverName: guard.remembered["driverName"], ...fields, parameters: written },
   });
   return stableName(guard, args);
 }

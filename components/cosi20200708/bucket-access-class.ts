@@ -14,7 +14,7 @@ import type { ClusterArgs } from "../kubernetes/installation";
 import { unlessEmpty } from "../kubernetes/transformed-metadata";
 import { invalidValue, ProblemError, validArgument, validateInput } from "../kubernetes/validation";
 import { createScope } from "./installation";
-import { parametersOf, type ParametersArgs } from "./parameters";
+import { hasParameters, parametersOf, type ParametersArgs } from "./parameters";
 import { provisionerOf, type ProvisionerArgs } from "./provisioner";
 
 /** Permissions of an account. The driver defines the action names. */
@@ -110,7 +110,7 @@ export class BucketAccessClass extends ComponentResource {
           args.policyActions === undefined
             ? undefined
             : this.policyActions.apply((actions) => actions ?? undefined),
-        parameters: this.parameters.apply(unlessEmpty),
+        parameters: hasParameters(args) ? this.parameters.apply(unlessEmpty) : undefined,
       },
     });
     this.registerOutputs({ className: this.className, provisioner: this.provisioner });

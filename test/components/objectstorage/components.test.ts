@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import * as objectstorage from "../../../components/objectstorage";
+import { stringAt } from "../../../provider/kubernetes/fields";
 import { Bucket as DriverBucket } from "../../../provider/resources/bucket/bucket";
 import { Driver } from "../../../provider/resources/driver/driver";
 import type { ErrorCode } from "../../../provider/util/errors";
@@ -104,6 +105,15 @@ describe("the components of objectstorage.k8s.io/v1alpha1", () => {
     });
     for (const kind of ["BucketClass", "BucketAccessClass"])
       assert.equal("parameters" in custom(registered, kind).inputs, false, kind);
+  });
+
+  it("preview the other parameters of a class beside an unknown one", async () => {
+    const region = pulumi.output<string>(pulumi.unknown as never);
+    const registered = await program(
+      { bucketClass: { parameters: { tier: "hot", region } } },
+      { preview: true },
+    );
+    assert.equal(stringAt(custom(registered, "BucketClass").inputs, "parameters", "tier"), "hot");
   });
 
   it("pass claim and class values on for the Bucket object", async () => {
