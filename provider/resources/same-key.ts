@@ -46,12 +46,15 @@ export async function notingLogin<Result>(
   }
 }
 
-/** True if `rotation.trigger` has changed, and the key has not. */
-export function repeatsKey(earlier: Earlier | undefined, { rotation, login }: Omit<NewKey, "accountId">) {
+/** Returns the old key if `rotation.trigger` has changed, and the key has not. */
+export function repeatedKey(
+  earlier: Earlier | undefined,
+  { rotation, login }: Omit<NewKey, "accountId">,
+): ReplacedLogin | undefined {
   const old = loginToReplace(earlier);
-  return (
-    old !== undefined && isTriggered(old.rotation, rotation) && isSameLogin(old.digests, login.map(digest))
-  );
+  return old && isTriggered(old.rotation, rotation) && isSameLogin(old.digests, login.map(digest))
+    ? old
+    : undefined;
 }
 
 /**
@@ -59,11 +62,12 @@ export function repeatsKey(earlier: Earlier | undefined, { rotation, login }: Om
  * that a revert passes, and the workloads keep a working key.
  *
  * @param remedy In controller mode, the step that keeps a retry from getting the same key from its Kubernetes object.
- * @throws CosiError if the grant {@link repeatsKey}.
+ * @throws CosiError if there is a {@link repeatedKey}.
  */
 export function requireOtherKey(earlier: Earlier | undefined, key: NewKey, remedy?: string): void {
-  const old = loginToReplace(earlier);
-  if (earlier === undefined || old === undefined || !repeatsKey(earlier, key)) return;
+  const old = repeatedKey(earlier, key);
+  // Equivalent mutant: `earlier === undefined` to `false`, because there is no old key then.
+  if (earlier === undefined || old === undefined) return;
   const leftover =
     key.accountId === old.accountId
       ? ""

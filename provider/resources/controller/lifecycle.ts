@@ -40,7 +40,7 @@ import { withSteps } from "../../pulumi/operations";
 import { identifyControlled } from "../../run/resource-id";
 import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
-import { loginToReplace, notingLogin, repeatsKey, requireOtherKey, type NewKey } from "../same-key";
+import { loginToReplace, notingLogin, repeatedKey, requireOtherKey, type NewKey } from "../same-key";
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
@@ -222,7 +222,7 @@ class Lifecycle {
   #requireOtherKey(earlier: Account | undefined, pending: ControlledOutputs, remedy: string): void {
     const key = keyOf(accountOf(this.ctx, pending).record.current);
     // With --continue-on-error, the delete of the old entry must not find a successor with a key.
-    if (repeatsKey(earlier, key)) this.#use(pending);
+    if (repeatedKey(earlier, key)) this.#use(pending);
     requireOtherKey(earlier, key, remedy);
   }
 
@@ -244,7 +244,7 @@ class Lifecycle {
     // Only an update can reject a key, so a refresh leaves such a grant unfinished.
     const isReady =
       provisioned &&
-      !repeatsKey(accountOf(this.ctx, state), keyOf(accountOf(this.ctx, { ...state, ...provisioned })));
+      !repeatedKey(accountOf(this.ctx, state), keyOf(accountOf(this.ctx, { ...state, ...provisioned })));
     const drift = [
       ...(isReady ? [] : ["the object or its Secret is not ready"]),
       ...(object.metadata.deletionTimestamp === undefined ? [] : ["the object is being deleted"]),

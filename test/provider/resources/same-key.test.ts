@@ -4,7 +4,7 @@ import { FailedResourceError } from "../../../provider/pulumi/failed";
 import {
   loginToReplace,
   notingLogin,
-  repeatsKey,
+  repeatedKey,
   requireOtherKey,
   type NewKey,
 } from "../../../provider/resources/same-key";
@@ -59,7 +59,7 @@ describe("the key that a grant returns for a new trigger", () => {
       assert.throws(grant({}, failed), errorWith("KeyStillValid", /revert rotation.trigger.$/));
       assert.doesNotThrow(grant({ rotation: { trigger: 1 } }, failed));
       assert.doesNotThrow(grant({ login: ["id", "other"] }, failed));
-      assert.equal(repeatsKey(undefined, { rotation: { trigger: 2 }, login }), false);
+      assert.equal(repeatedKey(undefined, { rotation: { trigger: 2 }, login }), undefined);
     });
 
     it("needs an empty rotation to revert a first trigger", async () => {
