@@ -13,7 +13,7 @@ import { childUrn, describeUrn, splitUrn } from "../util/type-token";
 import { containsUnknown, isUnknown, readRecord, sameValue } from "../util/values";
 
 /** What shows that an application would move to new data. */
-export interface Evidence extends Partial<Pick<Outline, "consumers" | "secrets">> {
+export interface Evidence extends Partial<Pick<Outline, "consumers" | "packages" | "secrets">> {
   /** Accesses that the consumers still use, and whose own `check` stops a move. The consumers do not leave their data. */
   readonly checkedAccesses?: readonly string[];
 }
@@ -49,7 +49,7 @@ export async function checkData(
 
 /** @returns True if the plugin has to check the resource's consumers when they are registered. */
 async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
-  const { urns, consumers, secrets, withUnknownAlias = [], isInPlugin = false } = data.outline;
+  const { urns, consumers, packages = [], secrets, withUnknownAlias = [], isInPlugin = false } = data.outline;
   const own = data.secretName === undefined ? [] : [{ name: data.secretName }];
   if (consumers.length + secrets.length + own.length === 0 && !isInPlugin) return false;
   const skip = (cause: string | undefined) => {
@@ -65,7 +65,7 @@ async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
   const mayBeRenamed = withUnknownAlias.some((urn) => urn !== urns[0] && !graph.hasData(urn));
   if (mayBeRenamed && graph.all().some((old) => wouldLeave(ctx, graph, data, old)))
     return skip("another new resource has an alias that is secret or not known yet");
-  rejectMove(ctx, graph, data, { consumers, secrets: [...secrets, ...own] });
+  rejectMove(ctx, graph, data, { consumers, packages, secrets: [...secrets, ...own] });
   const isUnchecked = isInPlugin && graph.all().some((old) => wouldLeave(ctx, graph, data, old));
   if (isUnchecked) ctx.moves.recordUnchecked(data);
   return isUnchecked;
@@ -76,15 +76,19 @@ export function rejectMove(
   ctx: RunContext,
   graph: DataGraph,
   data: NewData,
-  { consumers = [], secrets = [], checkedAccesses = [] }: Evidence,
+  { consumers = [], packages = [], secrets = [], checkedAccesses = [] }: Evidence,
 ): void {
   const kept = graph.usedBy(checkedAccesses);
+  const mayLeave = (old: StoredData) => !kept.includes(old) && !graph.isWithin(old, packages);
   const moves = [
     ...secrets.flatMap((secret) => movesOfSecret(graph, data, secret)),
     ...consumers.flatMap((urns) =>
-      graph.usedBy(urns).map((old) => ({ old, user: describeUrn(urns[0] ?? "") })),
+      graph
+        .usedBy(urns)
+        .filter(mayLeave)
+        .map((old) => ({ old, user: describeUrn(urns[0] ?? "") })),
     ),
-  ].filter(({ old }) => !kept.includes(old) && wouldLeave(ctx, graph, data, old));
+  ].filter(({ old }) => wouldLeave(ctx, graph, data, old));
   // If a component moves with several buckets, each keeps its name.
   const move = moves.find(({ old }) => nameOf(old) === resourceName(data)) ?? moves[0];
   if (move !== undefined) throw moveError(ctx, data, move.old, move.user);

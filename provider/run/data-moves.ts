@@ -27,6 +27,8 @@ export interface Outline {
   readonly isInPlugin?: boolean;
   /** The resources that take its outputs, directly or through an access. Each has its URN, followed by its aliases. */
   readonly consumers: readonly (readonly string[])[];
+  /** The URNs and aliases of the packages' components whose outputs those resources also take. Their children come later. */
+  readonly packages?: readonly string[];
   /** The Secrets that get its keys. */
   readonly secrets: readonly SecretName[];
 }

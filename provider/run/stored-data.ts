@@ -50,19 +50,21 @@ const dataType = /(dynamic\/cosi|cosi:index):(Bucket|Deployment)$|\/cosi\/contro
 export class DataGraph {
   readonly #data = new Map<string, StoredData>();
   readonly #dependencies = new Map<string, Set<string>>();
+  /** The complete URN of each entry's parent. */
+  readonly #parents: ReadonlyMap<string, string>;
   readonly #secrets = new Map<string, { readonly owner: string; readonly entry: DataEntry }[]>();
 
   /** @param entries Without those that have been replaced. */
   constructor(entries: readonly DataEntry[]) {
     const owners = new Map(entries.map((entry) => [entry.urn, ownerOf(entry)]));
-    const parents = new Map(entries.map(({ urn, parent }) => [belowStack(urn), parent]));
+    this.#parents = new Map(entries.map(({ urn, parent }) => [belowStack(urn), parent]));
     for (const [urn, own] of Map.groupBy(entries, ownerOf)) {
       const dependencies = own.flatMap((entry) => entry.dependencies);
       this.#dependencies.set(urn, new Set(dependencies.flatMap((each) => owners.get(String(each)) ?? [])));
       const data = own.find(({ type }) => dataType.test(type));
       const notes = readRecord(own.map(({ inputs }) => inputs[moveNotesInput]).find(Boolean));
       if (data !== undefined)
-        this.#data.set(urn, { urn, parent: parents.get(urn) ?? "", ...describe(data), notes });
+        this.#data.set(urn, { urn, parent: this.#parents.get(urn) ?? "", ...describe(data), notes });
       for (const entry of own) {
         const path = secretOf(entry);
         if (path !== undefined)
@@ -88,6 +90,13 @@ export class DataGraph {
       if (isOwnUrn(urn) && !this.#data.has(urn))
         for (const next of this.#dependencies.get(urn) ?? []) reached.add(next);
     return [...reached].flatMap((urn) => this.#data.get(urn) ?? []);
+  }
+
+  /** True if the data belongs to one of these components, at any depth. */
+  isWithin({ urn }: StoredData, components: readonly string[]): boolean {
+    for (let above = this.#parents.get(urn); above; above = this.#parents.get(belowStack(above)))
+      if (components.includes(belowStack(above))) return true;
+    return false;
   }
 
   /** The Secrets with this namespace and name, in any cluster. */

@@ -37,6 +37,9 @@ class Program {
   readonly #data = new Map<pulumi.Resource, unknown>();
   /** The resources that take the outputs of each of this package's. */
   readonly #users = new Map<pulumi.Resource, Set<pulumi.Resource>>();
+  /** The other components whose outputs each resource takes. */
+  readonly #usedComponents = new WeakMap<pulumi.Resource, pulumi.Resource[]>();
+  readonly #parents = new WeakSet<pulumi.Resource>();
   readonly #secrets = new Map<pulumi.Resource, SecretInputs[]>();
   #wave: Wave | undefined;
   #isLate: boolean;
@@ -49,9 +52,15 @@ class Program {
   readonly observe: pulumi.ResourceTransformation = ({ resource, props, opts }) => {
     this.#currentWave();
     this.#urns.record(resource, opts);
+    if (opts.parent !== undefined) this.#parents.add(opts.parent);
     if (this.#data.size === 0) return undefined;
-    for (const source of sourcesOf(props).map(ownerOf).filter(isOwn))
+    const sources = sourcesOf(props).map(ownerOf);
+    for (const source of sources.filter(isOwn))
       this.#users.set(source, (this.#users.get(source) ?? new Set()).add(resource));
+    this.#usedComponents.set(
+      resource,
+      sources.filter((source) => pulumi.ComponentResource.isInstance(source) && !isOwn(source)),
+    );
     return undefined;
   };
 
@@ -73,7 +82,7 @@ class Program {
     const [data, peek] = await Promise.all([constructed.then(ownerOf), wave.ended]);
     const knownUrns = async (resource: pulumi.Resource) =>
       (await this.#urns.urnsOf(resource, peek)).filter((urn) => urn !== undefined);
-    const consumers = this.#consumersOf(data);
+    const { consumers, packages } = this.#consumersOf(data);
     // The Secret that an app component writes is named by its arguments. Any other name may derive from this data,
     // and wait for it.
     const isApp = typeToken(data).startsWith("cosi:index:App");
@@ -89,6 +98,7 @@ class Program {
       isLate: wave.isLate,
       isInPlugin: runsAsPlugin(),
       consumers: await Promise.all(consumers.map(knownUrns)),
+      packages: (await Promise.all(packages.map(knownUrns))).flat(),
       secrets: (await Promise.all(secrets)).filter((secret) => secret !== undefined),
     };
   }
@@ -105,13 +115,22 @@ class Program {
     return (this.#wave ??= { isLate: this.#isLate, ended: end() });
   }
 
-  #consumersOf(data: pulumi.Resource): pulumi.Resource[] {
+  #consumersOf(data: pulumi.Resource): Record<"consumers" | "packages", pulumi.Resource[]> {
     const reached = new Set([data]);
+    const used = new Set<pulumi.Resource>();
     // The iteration includes the resources that it adds.
     for (const resource of reached)
       if (resource === data || !this.#data.has(resource))
-        for (const user of this.#users.get(resource) ?? []) reached.add(ownerOf(user));
-    return [...reached].slice(1);
+        for (const user of this.#users.get(resource) ?? []) {
+          if (ownerOf(user) === data) continue;
+          reached.add(ownerOf(user));
+          for (const component of this.#usedComponents.get(user) ?? []) used.add(component);
+        }
+    // Another process declares the children of a package's component.
+    return {
+      consumers: [...reached].slice(1),
+      packages: [...used].filter((each) => !this.#parents.has(each)),
+    };
   }
 
   async #declared(peek: Peek): Promise<Pick<Outline, "declared" | "withUnknownAlias">> {

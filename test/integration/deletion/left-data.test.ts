@@ -346,6 +346,21 @@ describe("an update that would move an application to an empty bucket, on fakes 
       assert.deepEqual(await objectsVia("photos"), seedObjects);
     });
 
+    it("a new bucket beside that of a component whose children come later, as those of a package do", async () => {
+      const program = (children: string, more: string) => [
+        script(`const team = new pulumi.ComponentResource("test:index:Team", "team");
+          const inner = () => new pulumi.ComponentResource("test:index:Inner", "inner", {}, { parent: team });
+          ${children}
+          new FakeWorkload("web", { app: { endpoint: team.urn, ${more} } });`),
+      ];
+      const photos = 'const photos = app("photos", {}, { parent: inner() });';
+      await deploy(program(photos, "envFrom: photos.envFrom"));
+      const logs = 'envFrom: app("logs").envFrom';
+      assert.match(await stopOf(program("inner();", logs)), /Workload web would move/);
+      await up(program(`driver.seed.apply(() => { ${photos} });`, logs));
+      assert.deepEqual(await objectsVia("photos"), seedObjects);
+    });
+
     it("a switch from a bucket that is renamed with an alias on its component", async () => {
       const inside = (options: string) =>
         `{ parent: new pulumi.ComponentResource("test:index:Shop", ${options}) }`;

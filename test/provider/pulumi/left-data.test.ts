@@ -98,6 +98,11 @@ const inCluster = (secret: object, cluster: object) => ({
   outline: bySecret,
   data: { cluster },
 });
+const team = { urn: `${prefix}my:index:Team::team`, parent: root };
+const inPackage = (outline: Partial<Outline>) => ({
+  state: [team, ...stored("photos", { parent: team.urn }), workload(app("photos"))],
+  outline: { packages: ["my:index:Team::team"], ...outline },
+});
 const late = { entry: { inputs: { __dataMoves: { isLate: true } } } };
 
 describe("the check of new data [DATA-019]", () => {
@@ -176,6 +181,11 @@ describe("the check of new data [DATA-019]", () => {
       },
       /from the bucket photos-1/,
     ],
+    "the data of a package that the consumer no longer uses": [
+      inPackage({ packages: ["my:index:Team::other"] }),
+      /DataLeftBehind/,
+    ],
+    "the Secret of a package's data": [inPackage(bySecret), /DataLeftBehind/],
     "a retry, and advises a revert": [
       {
         state: [...stored("photos"), ...stored("pictures"), workload(app("photos"))],
@@ -193,6 +203,7 @@ describe("the check of new data [DATA-019]", () => {
     "data that stays declared": { outline: { declared: fingerprint("urn", app("photos")) } },
     "data that another resource adopts": { outline: { declared: fingerprint("id", "photos-1") } },
     "data that may be declared later": withPhotos(late),
+    "the data of a package that the consumer still uses": inPackage({}),
     "data that the store lacks": withPhotos({ bucket: { bucketMissing: true } }),
     "disposable data": withPhotos({ bucket: { deletionPolicy: "Delete", protectData: false } }),
     "data of another kind": { data: { noun: "database" } },
