@@ -80,15 +80,20 @@ export function isFailedCreate(before: PlannedState | undefined): boolean {
   return bucketId === null || deploymentId === null;
 }
 
-function isResent({ before, after }: PlannedStep, steps: readonly PlannedStep[]): boolean {
+function isResent(
+  { before, after, changedInputs = [] }: PlannedStep,
+  steps: readonly PlannedStep[],
+): boolean {
   const change = after?.inputs["parametersChange"];
   if (before === undefined || after === undefined || change === undefined) return false;
   const { parameters, parametersUnsettled } = knownProperties(before);
   const [previous, next] = [parameters ?? {}, after.inputs["parameters"] ?? {}];
   if (parametersUnsettled === true) return true;
   if (!containsHidden([previous, next])) return !sameValue(previous, next);
-  // With `refuse`, only a change of the claim's `additionalConfig` is sent.
-  return change !== "refuse" || claimOf(after, steps)?.op === "update";
+  if (change !== "refuse") return true;
+  // Only a change of the claim's `additionalConfig` is sent. Pulumi lists a secret input if it has changed.
+  const mayDiffer = changedInputs.length === 0 || changedInputs.some((path) => path.startsWith("parameters"));
+  return mayDiffer && claimOf(after, steps)?.op === "update";
 }
 
 /** The step of the claim that a bucket belongs to. */

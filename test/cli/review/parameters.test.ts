@@ -171,6 +171,17 @@ describe("the findings about parameters", () => {
     "access-widening: the policy of bucket logs may allow more access (parameters.bucketPolicy changed)";
   const oneDay = { bucketLifecycle: rules(expiring) };
 
+  it("leave out the secret parameters of a claim if the preview lists only other changes", () => {
+    const [inputs, ofClaim] = [{ ...resent("[secret]"), parametersChange: "refuse" }, { parent: "claim" }];
+    const claim = step("update", "pulumi-nodejs:dynamic/cosi/objectbucket:Claim", "b", {}, {}, ofClaim);
+    const after = (detailedDiff: object) =>
+      lines(claim, { ...step("update", bucket, "b", inputs, inputs, ofClaim), detailedDiff })[0];
+    const hidden = `${sooner} (the preview does not show parameters)`;
+    assert.equal(after({ driver: {} }), undefined);
+    assert.equal(after({ driver: {}, parameters: {} }), hidden);
+    assert.equal(after({}), hidden);
+  });
+
   it("give the old and the new value only if the preview shows both", () => {
     const two = rules({ ...expiring, NoncurrentVersionExpiration: { NoncurrentDays: 2 } });
     const rows: [before: unknown, after: unknown, line?: string][] = [
