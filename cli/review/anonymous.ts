@@ -8,7 +8,7 @@ import { parentPath, valueAt, type Properties } from "../../policy/resources/pro
 import type { Fields } from "../../provider/models/descriptor";
 import { resourceTypes } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
-import type { PlannedState, PlannedStep } from "./preview";
+import { mayChange, type PlannedState, type PlannedStep } from "./preview";
 import { appliesSettings, isData } from "./resources";
 import { containsHidden, hiddenOrValue, isHidden, isUnknown, knownProperties } from "./values";
 
@@ -80,20 +80,16 @@ export function isFailedCreate(before: PlannedState | undefined): boolean {
   return bucketId === null || deploymentId === null;
 }
 
-function isResent(
-  { before, after, changedInputs = [] }: PlannedStep,
-  steps: readonly PlannedStep[],
-): boolean {
+function isResent(step: PlannedStep, steps: readonly PlannedStep[]): boolean {
+  const { before, after } = step;
   const change = after?.inputs["parametersChange"];
   if (before === undefined || after === undefined || change === undefined) return false;
   const { parameters, parametersUnsettled } = knownProperties(before);
   const [previous, next] = [parameters ?? {}, after.inputs["parameters"] ?? {}];
   if (parametersUnsettled === true) return true;
   if (!containsHidden([previous, next])) return !sameValue(previous, next);
-  if (change !== "refuse") return true;
-  // Only a change of the claim's `additionalConfig` is sent. Pulumi lists a secret input if it has changed.
-  const mayDiffer = changedInputs.length === 0 || changedInputs.some((path) => path.startsWith("parameters"));
-  return mayDiffer && claimOf(after, steps)?.op === "update";
+  // With `refuse`, only a change of the claim's `additionalConfig` is sent.
+  return change !== "refuse" || (mayChange(step, "parameters") && claimOf(after, steps)?.op === "update");
 }
 
 /** The step of the claim that a bucket belongs to. */

@@ -6,7 +6,7 @@ import { dynamicPrefix } from "../../provider/util/type-token";
 import { gainedOwnership, lostProtection } from "./databases";
 import type { Effect, Finding } from "./finding";
 import { parameterEffects } from "./parameters";
-import type { PlannedState, PlannedStep } from "./preview";
+import { mayChange, type PlannedState, type PlannedStep } from "./preview";
 import { loweredPolicy } from "./protection";
 import { driverOf, subjectOf } from "./resources";
 import { flagEffects } from "./settings";
@@ -62,20 +62,16 @@ function nameOf(state: PlannedState | undefined): string | undefined {
   return readable(hiddenOrValue(state?.inputs, "metadata.name"));
 }
 
-function translate({ type, op, changedInputs = [] }: PlannedStep, state: PlannedState): PlannedState {
+function translate(step: PlannedStep, state: PlannedState): PlannedState {
   // COSI v1alpha2 has the fields in `spec`.
   const field = (name: string) =>
     hiddenOrValue(state.inputs, name) ?? hiddenOrValue(state.inputs, `spec.${name}`);
   // An unchanged field is left out, because a secret one would count as the worst case.
-  const isDetailed = op === "update" && changedInputs.length > 0;
-  const edited = (name: string) =>
-    isDetailed && !changedInputs.some((path) => path.startsWith(name) || path.startsWith("spec"))
-      ? undefined
-      : field(name);
+  const edited = (name: string) => (mayChange(step, name, "spec") ? field(name) : undefined);
   const inputs = {
     driver: { driverName: field("driverName") ?? field("provisioner") },
     deletionPolicy:
-      typeName(type) === "StorageClass"
+      typeName(step.type) === "StorageClass"
         ? (edited("reclaimPolicy") ?? "Delete")
         : (edited("deletionPolicy") ?? "Retain"),
     // The rules pass over the unknown parameters of a new bucket. Those of an edited class are the worst case.

@@ -1,6 +1,6 @@
 import type { Effect, Finding } from "./finding";
 import { findPreviousOwners } from "./ownership";
-import type { PlannedState, PlannedStep } from "./preview";
+import { mayChange, type PlannedState, type PlannedStep } from "./preview";
 import { dataId, dataKindOf, isData, nounOf, subjectOf } from "./resources";
 import { hiddenOrValue, isHidden, knownProperties, readable } from "./values";
 
@@ -19,12 +19,12 @@ export function databaseFindings(steps: readonly PlannedStep[]): Finding[] {
       const object = dataId({ before, name: step.name });
       const common = { ...subjectOf(step, before), object };
       const subject = `${nounOf(step)} ${object}`;
-      return [...lostProtection(subject, before, after), ...gainedOwnership(subject, before, after)].map(
-        (effect) => ({
-          ...common,
-          ...effect,
-        }),
-      );
+      const isUnchanged = !mayChange(step, "parameters", "ownsDatabase");
+      const gained = gainedOwnership(subject, before, after, { isUnchanged });
+      return [...lostProtection(subject, before, after), ...gained].map((effect) => ({
+        ...common,
+        ...effect,
+      }));
     });
 }
 
@@ -75,16 +75,21 @@ function ownsDatabase(properties: PlannedState["inputs"]): boolean | undefined {
   return isHidden(value) ? undefined : value === true || value === "true";
 }
 
-/** Reports `admin` logins that newly get the rights of the database's owner. */
+/**
+ * Reports `admin` logins that newly get the rights of the database's owner.
+ *
+ * @param isUnchanged The inputs that can set it are known to stay the same, even if they are secret.
+ */
 export function gainedOwnership(
   subject: string,
   before: Pick<PlannedState, "inputs" | "outputs">,
   { inputs }: PlannedState,
+  { isUnchanged = false } = {},
 ): Effect[] {
   const stored = knownProperties(before);
   const isApplied = ![stored["__pendingParameters"]].flat().includes("ownsDatabase");
   const owns = ownsDatabase(inputs);
-  if (owns === false || (isApplied && ownsDatabase(stored) === true)) return [];
+  if (owns === false || (isApplied && (ownsDatabase(stored) ?? isUnchanged))) return [];
   const input = (inputs["ownsDatabase"] ?? null) === null ? "parameters.ownsDatabase" : "ownsDatabase";
   // A request keeps the parameters that it copied from its class.
   if (input !== "ownsDatabase" && inputs["objects"] !== undefined) return [];

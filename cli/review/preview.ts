@@ -60,6 +60,12 @@ export interface PlannedStep {
   readonly removed?: PlannedStep;
 }
 
+/** False if an update lists its changed inputs, and none of these. That also works for secret inputs. */
+export function mayChange({ op, changedInputs = [] }: PlannedStep, ...inputs: string[]): boolean {
+  const isListed = op === "update" && changedInputs.length > 0;
+  return !isListed || changedInputs.some((path) => inputs.some((input) => path.startsWith(input)));
+}
+
 /** The preview failed or cannot be read. */
 export class PreviewError extends InputError {}
 

@@ -46,6 +46,18 @@ describe("the review of a database", () => {
   const type = languages.TypeScript("Deployment");
   const urn = `urn:pulumi:prod::shop::cosi:index:AppDatabase$${type}::orders`;
 
+  it("counts secret parameters as wider access only if they may change, or were not applied", () => {
+    const inputs = { ...stored, parameters: "[secret]" };
+    const isWider = (detailedDiff: object, outputs = {}) =>
+      findingsOf({ ...step("update", type, "orders", inputs, inputs, { outputs }), detailedDiff }).some(
+        ({ category }) => category === "access-widening",
+      );
+    assert.equal(isWider({ driver: {} }), false);
+    for (const changes of [{ parameters: {} }, { ownsDatabase: {} }, {}])
+      assert.equal(isWider(changes), true);
+    assert.equal(isWider({ driver: {} }, { __pendingParameters: ["ownsDatabase"] }), true);
+  });
+
   it("counts ownsDatabase as wider access for an adopted database, but not for a new one", () => {
     const create = (inputs: object) =>
       findingsOf(step("create", type, "orders", undefined, { ...stored, ...owning, ...inputs })).map(
