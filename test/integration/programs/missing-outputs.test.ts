@@ -130,8 +130,9 @@ describe("an output that resolves to nothing, with a simulated engine and fake s
         const [, literal = "", conversion] =
           /write \S+: (.*?)( \(or end its output.*)?\.$/m.exec(output) ?? [];
         const none: unknown = JSON.parse(runInNewContext(`JSON.stringify(${literal})`) as string);
-        // The object of a class records an empty map, as it did for a missing output in release 0.11.0.
-        const isAccepted = (step: string) => path === "parameters" && step.includes("Class$kubernetes:");
+        // The trigger of a StorageClass records an empty map, as it did for a missing output in release 0.11.0.
+        const isAccepted = (step: string) =>
+          path === "parameters" && step.includes("StorageClass$kubernetes:");
         for (const value of conversion === undefined ? [none] : [none, { $output: none }]) {
           const changes = await changesOf(name, place(value));
           assert.deepEqual(
