@@ -81,9 +81,13 @@ export class ProcessWatch {
   }
 
   #lookAt(pid: string): void {
-    const environment = fs.readFileSync(`/proc/${pid}/environ`, "utf8").split("\0");
+    const read = (file: string) => fs.readFileSync(`/proc/${pid}/${file}`, "utf8");
+    const variables = read("environ");
+    const environment = variables.split("\0");
     if (!environment.includes(this.mark)) return;
-    const command = fs.readFileSync(`/proc/${pid}/cmdline`, "utf8").replaceAll("\0", " ").trim();
+    const command = read("cmdline").replaceAll("\0", " ").trim();
+    // After an exec between the two reads, the command would get its parent's environment. The next look sees both anew.
+    if (read("environ") !== variables) return;
     const seen = { role: roleOf(command, environment), command, environment };
     this.#processes.set(JSON.stringify(seen), seen);
   }
