@@ -13,6 +13,7 @@ import { RunningApp } from "../../../support/apps/pods/running-app";
 import { folderRights } from "../../../support/stores/key-rights";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 import { audience } from "../../../support/stores/token-issuer";
+import { runPrintedCommand } from "../../../support/leave-data";
 
 const root = join(__dirname, "..", "..", "..", "..");
 
@@ -128,6 +129,7 @@ new k8s.apps.v1.StatefulSet("db", {
       await administratorOf(cluster().store).createBucket("taken");
       await app.deploy(appBucket(""));
       const before = await app.snapshot();
+      await runPrintedCommand(app.stack, await app.failingUp(appBucket(`bucketName: "taken"`)));
       for (const [args, error] of [
         [`bucketName: "taken"`, /ALREADY_EXISTS/],
         [`accessParameters: { prefx: "a/" }`, /prefx/],
@@ -276,6 +278,9 @@ ${workloads}`;
         const [old, idle] = [await app.secret(), await idlePods()];
         const oldPods = app.running().map(({ pod }) => pod);
         app.write(program(1));
+        // Such a claim also gets another bucket.
+        if (program === objectBucketClaim)
+          await runPrintedCommand(app.stack, await app.stack.fail(["preview"]));
         assert.match(await app.stack.succeed(["preview"]), /AccessInterrupted/);
 
         await app.stack.up();
