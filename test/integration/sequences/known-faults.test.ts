@@ -7,10 +7,10 @@ import { knownFaults, knownLimits } from "../../support/sequences/model/known-fa
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 
-/** The first sentence of each of the product's own faults. An entry without a bold one is kept whole. */
+/** The first sentence of each fault that the page itself describes. An entry without a bold one is kept whole. */
 function documentedFaults(): string[] {
   const { text } = new Page("docs/known-faults.md");
-  const [own = ""] = text.split("## Limits of Pulumi");
+  const [own = ""] = text.split("## Limits that other pages describe");
   return (own.match(/^- .*/gm) ?? []).map((entry) => /^- \*\*(.*?)\*\* /.exec(entry)?.[1] ?? entry);
 }
 
