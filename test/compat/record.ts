@@ -55,7 +55,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const otherStack = await startS3Driver(release, sandbox.store.environment);
     await otherStack.create("taken");
     await otherStack.stop();
-    for (const Bucket of ["unowned", "adopted"]) await sandbox.store.s3.createBucket({ Bucket });
+    for (const Bucket of ["unowned", "adopted", "next"]) await sandbox.store.s3.createBucket({ Bucket });
     // A bucket that has data when it is taken gets the policy `Inherited`. Fixtures hold no objects.
     const object = { Bucket: "unowned", Key: "data" };
     await sandbox.store.s3.putObject({ ...object, Body: "data" });
@@ -69,6 +69,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     await sandbox.store.s3.deleteObject(object);
     await createObjectsOfLogins(sandbox);
     await sandbox.store.s3.deleteBucketTagging({ Bucket: "confirmed" });
+    await fillTags(sandbox, "tagged");
     await upLeavingData(sandbox, { PULUMI_COSI_ACCEPT_BUCKET: "confirmed" });
     fixtures.write("apps", await recordStack(release, sandbox));
   },
@@ -147,6 +148,14 @@ async function upLeavingData({ stack }: Sandbox, variables?: Record<string, stri
   if (isStopped) await runPrintedCommand(stack, text);
   await stack.up(variables);
   if (isStopped) await stack.succeed(["config", "rm", "cosi:leaveData"]);
+}
+
+/** Gives a bucket as many tags as MinIO allows. */
+async function fillTags({ store }: Sandbox, Bucket: string): Promise<void> {
+  const { TagSet: present = [] } = await store.s3.getBucketTagging({ Bucket });
+  const TagSet = present.filter(({ Key }) => Key !== "cosi-origin");
+  while (TagSet.length < 50) TagSet.push({ Key: `tag-${TagSet.length}`, Value: "set" });
+  await store.s3.putBucketTagging({ Bucket, Tagging: { TagSet } });
 }
 
 /** Gives objects to the logins that the next update of the `apps` program rotates, so that they leave heirs. */

@@ -236,6 +236,25 @@ function unusedAlias() {
   new cosi.Bucket("aliased", { driver }, { aliases: [{ name: "never-deployed" }] });
 }
 
+function ownedDatabase() {
+  new cosi.AppDatabase("gallery", { ...app, driver: postgres, ownsDatabase: true });
+}
+
+// The last update removes the owner and moves its adopter, which retains the bucket.
+function formerAdoption() {
+  const owner = isFirstUpdate && new cosi.Bucket("owner", { driver, name: "left", deletionPolicy: "Delete" });
+  new cosi.Bucket("adopter", { driver, existingBucketId: owner ? owner.bucketId : "next" });
+}
+
+function lateBucket() {
+  driver.driverName.apply(() => new cosi.Bucket("late", { driver, deletionPolicy: "Delete" }));
+}
+
+// Another tool fills the bucket's tags before the last update, which leaves no tag for the recorded policy.
+function fullTags() {
+  new cosi.Bucket("tagged", { driver, name: "tagged", deletionPolicy: isFirstUpdate ? "Delete" : "Retain" });
+}
+
 function confirmedBucket() {
   const bucket = new cosi.Bucket("confirmed", { driver, name: "confirmed" });
   if (!isFirstUpdate) new cosi.BucketAccess("confirmed", { bucket });
@@ -269,4 +288,8 @@ if (env.UPDATE !== "0") {
   replacedBucket();
   unusedAlias();
   confirmedBucket();
+  ownedDatabase();
+  formerAdoption();
+  lateBucket();
+  fullTags();
 }

@@ -108,12 +108,13 @@ function objectstorage(model, driver) {
 function objectbucket(model, driver) {
   const storageClass = new model.StorageClass("buckets", { driver, reclaimPolicy: deletionPolicy });
   new model.ClaimUserRole("web", { namespace, subjects: [{ kind: "Group", name: "web" }] });
-  new model.ObjectBucketClaim("uploads", {
+  const uploads = new model.ObjectBucketClaim("uploads", {
     namespace,
     storageClass,
     generateBucketName: "uploads",
     rotation,
   });
+  new cosi.AppBucketAccess("uploads-reader", { bucket: uploads, accessMode: "ro" });
   new model.ObjectBucketClaim("replaced", {
     namespace,
     name: env.UPDATE === "1" ? "drafts" : "articles",
