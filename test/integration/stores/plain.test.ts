@@ -101,6 +101,7 @@ for (const name of ["minio", "ceph", "garage"] as const) {
         for (const settings of [{ emptyOnDelete: true }, { tags: { team: "shop" } }])
           assert.match(await outcomeOf(configure(start(), "scratch", settings)), noTags);
         await configure(driver, "scratch", { emptyOnDelete: false });
+        for (const each of [driver, start()]) await configure(each, "scratch", { tags: {} });
         assert.match(await outcomeOf(start().buckets.transfer("scratch", "bb", "")), noTags);
         assert.match(await outcomeOf(driver.buckets.create("scratch", NONE, "aa")), /no ownership record/);
       });

@@ -241,6 +241,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a lost reply to the write of a setting that the store lacks, and the removal of that setting": `plain plain
+    staging add-claim slot=c setting=tags; staging up-in-outage at=2 lost-reply then=edit
+    staging late-alias slot=a by=name at=1 on=create`,
   "--target for the removal of an owner whose bucket another resource has adopted": `minio minio
     staging add slot=a bucket=photos delete=emptying; staging up; staging adopt slot=b bucket=photos; staging up
     staging remove slot=a; staging up-target slot=a`,

@@ -5,6 +5,7 @@ import {
   type SettingField,
   capabilities,
   isReservedTag,
+  sameSetting,
 } from "../../../../provider/contracts/extension/fields";
 import { tryParseRecord } from "../../../../provider/util/values";
 import { OwnerGuard } from "../../../common/calls/owner-guard";
@@ -54,12 +55,17 @@ export class Settings {
     wanted: BucketSettings,
     last?: { readonly fields: readonly SettingField[]; readonly settings: BucketSettings },
   ): Promise<string[]> {
-    return this.#open(id, requested, async (bucket, record) => {
+    // A setting that the store lacks needs no removal. Opening the bucket can reveal further such settings.
+    const isNeeded = (field: SettingField) =>
+      this.backend.unsupported[field] === undefined || !sameSetting(field, wanted, BucketSettings.create());
+    return this.#open(id, requested.filter(isNeeded), async (bucket, record) => {
       const skipsPurge =
         requested.includes("emptyOnDelete") &&
         wanted.emptyOnDelete === true &&
         (await this.#hasLostRecord(id, record));
-      const fields = skipsPurge ? requested.filter((field) => field !== "emptyOnDelete") : requested;
+      const fields = requested.filter(
+        (field) => isNeeded(field) && !(skipsPurge && field === "emptyOnDelete"),
+      );
       for (const field of fields) {
         const problem = this.#problem(field, wanted, record);
         if (problem !== undefined) throw invalid(field, problem);
