@@ -146,18 +146,24 @@ export type FindPeriod = (secret: WorkloadSecret, live: LiveSecret) => Promise<K
  */
 export async function gatherReissueFacts(
   ctx: RunContext,
-  { record, rotation, secrets, component }: Account,
+  account: Account,
   findPeriod: FindPeriod,
-  earlier = record.replaced?.account,
+  earlier = account.record.replaced?.account,
 ): Promise<GatheredFacts> {
+  const { record, rotation, secrets } = account;
   const declared = record.secret ?? secrets[0];
   const { whenInUse, forced } = limitsOf(rotation, 0, process.env[waitVariable]);
   const facts = { cause: "reissue", whenInUse, forced, secret: declared } as const;
   if (declared === undefined) return facts;
   return withCluster(ctx, facts, async (client) => {
-    const { secret, live } = await findCurrentSecret(client, declared, earlier);
+    const current = await findCurrentSecret(client, declared, earlier);
+    const { secret, live } = current;
     if (live === undefined || (declared === record.secret && awaitsAdoption(earlier, live))) return {};
-    const pods = await listSecretUsers(client, secret, component);
+    const used = await listUsersOfSecrets(ctx, client, account, current, []);
+    // A former Secret that still exists has been released, and its Pods may belong to other applications.
+    const pods = used.secrets.flatMap((one) =>
+      one.role === "former" && one.live !== undefined ? [] : one.pods,
+    );
     const period = pods.some(isRunning) ? await findPeriod(secret, live) : undefined;
     return period === undefined ? {} : { holders: holdersBeforeReissue({ period, pods }, Date.now()) };
   });

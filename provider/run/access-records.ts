@@ -194,6 +194,8 @@ class Access {
   plan: KeyPlan | undefined;
   /** One of its additional buckets is replaced in this run. */
   hasStaleBucketList = false;
+  /** Its bucket is replaced but stays in the store, so none of its state entries is deleted along with the bucket. */
+  outlastsBucket = false;
   /** The account that stays valid until its replacement is in use. */
   replaced: ReplacedAccount | undefined;
   /** The account that the program uses. With `--continue-on-error`, deletes run even if its grant failed. */
@@ -226,6 +228,7 @@ class Access {
         Access,
         | "plan"
         | "hasStaleBucketList"
+        | "outlastsBucket"
         | "replaced"
         | "precondition"
         | "verifiedRights"

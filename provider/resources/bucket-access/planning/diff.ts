@@ -50,11 +50,15 @@ export async function diff(
   if (replaces.length > 0) {
     // Before Pulumi deletes a bucket's resource to replace it, it asks whether to delete the access along with it. If the
     // bucket is only released, it stays in the store, and so its keys keep working. The answer is then no, and the
-    // access is replaced later in the update, with the new key granted first.
+    // access is replaced later in the update, with the new key granted first. Pulumi then asks about the entries that
+    // failed updates have replaced. They get the same answer, or it would check the access without its current entry.
     const isReleased =
+      record.outlastsBucket ||
       ctx.records.bucketByName(olds.driver, olds.bucketName).replacement?.isReleased === true;
-    if (reason !== "program" && olds.objects === undefined && isReleased)
+    if (reason !== "program" && olds.objects === undefined && isReleased) {
+      record.expect({ outlastsBucket: true });
       return { changes: true, replaces: [] };
+    }
     if (reason === "program") warnOfNewFirstBucket(ctx, olds, news);
     return planReplacement(ctx, record, olds, news, replaces);
   }

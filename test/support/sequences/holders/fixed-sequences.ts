@@ -286,6 +286,21 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     "add-claim slot=a access=rw; up; start-pods of=a kind=reloader; change-trigger of=a; up; import-state age=1",
     "succeeded 0, succeeded 0",
   ),
+  "reissue no key that a Pod holds through a former Secret, after the import of an older state": staging(
+    `add slot=a app; up-once; start-pods of=a kind=annotated stalls; toggle-adopted-secret slot=a; up
+    change-limit slot=a limit=backup; up-in-outage at=2 then=retry; import-state age=1`,
+    "succeeded 0, failed 1, failed 1, failed 2, failed 1, failed 1, succeeded 0",
+  ),
+  "reissue no held key when a bucket is adopted after a failed change of its Driver": staging(
+    `declare-drivers; add slot=a unprotected app delete=emptying; up-once; start-pods of=a kind=annotated stalls
+    change-driver slot=a to=other copy; up-without-store store=first; change-driver slot=a to=first copy; up-once`,
+    "failed 0, failed 1, failed 1",
+  ),
+  "revoke without a wait, as the program asks, in the revert of a rename and a change of the Driver": staging(
+    `declare-drivers; add slot=a unprotected app; up-once; start-pods of=a kind=annotated
+    set-rotation of=a wait=0 in-use=revoke; up; rename slot=a alias; change-driver slot=a to=other; up`,
+    "succeeded 0, failed 0, failed 1, succeeded 0",
+  ),
   "keep a newer key for its Pods after the import of a state from before two rotations": staging(
     `${app}; change-trigger of=a; up; change-trigger of=a; up; start-pods of=a kind=plain
     import-state age=2; restart-pods; up`,

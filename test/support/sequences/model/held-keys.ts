@@ -263,10 +263,12 @@ export function hasCutOffHolders({ keys, result: { output } }: Run): boolean {
 
 /** True if the run reverts a failed update, and the holder's Secret again has the key from before that update. */
 function isRestoredFor({ reverts, after }: Run, { secret, login }: Holder): boolean {
-  const [earlier, now] = [reverts?.before, after].map(
-    (each) => each?.secrets.get(secret)?.["AWS_ACCESS_KEY_ID"],
+  const [earlier, now] = [reverts?.before, after].map((each) => each?.secrets.get(secret));
+  // An account that is granted again keeps its ID. Its new secret makes the revert a rotation, which restores nothing.
+  const isSame = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"].every(
+    (entry) => earlier?.[entry] !== undefined && earlier[entry] === now?.[entry],
   );
-  return earlier !== undefined && earlier === now && earlier !== accountOf(login);
+  return isSame && earlier?.["AWS_ACCESS_KEY_ID"] !== accountOf(login);
 }
 
 function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
