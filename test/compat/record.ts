@@ -88,7 +88,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     proxy.actionFor = (request) => (isRevoke(request) ? "refuse" : "pass");
     await sandbox.stack.fail(up, update("2"));
     proxy.actionFor = (request) =>
-      isRevoke(request) || isTagging(request)
+      isRevoke(request) || isTagging(request) || request.url.startsWith("/unsettled")
         ? "refuse"
         : request.action === "CreateAccessKey"
           ? "lose reply"

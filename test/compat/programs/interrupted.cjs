@@ -1,5 +1,5 @@
-// Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create, grant or record
-// a policy. A refresh then finds an edited lifecycle rule.
+// Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create, grant, record
+// a policy or apply a parameter. A refresh then finds an edited lifecycle rule.
 const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
@@ -30,6 +30,13 @@ new cosi.Bucket("drifted", {
   name: "drifted",
   deletionPolicy: "Delete",
   settings: { lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 30 }] },
+});
+const expiry = { Rules: [{ Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 30 } }] };
+new cosi.Bucket("unsettled", {
+  driver,
+  name: "unsettled",
+  deletionPolicy: "Delete",
+  parameters: update === 3 ? { bucketLifecycle: JSON.stringify(expiry) } : {},
 });
 
 if (update === 3) {

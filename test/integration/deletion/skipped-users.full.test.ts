@@ -8,11 +8,12 @@ import { Stack } from "../../support/stack";
 
 // The adopter names its database, so Pulumi knows of no dependency on the owner.
 const source = `
+import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("server", { command: ["deployment-driver-postgres"], contract: "deployment.v1alpha1" });
-const { OWNER, ADOPTS, UNPROTECTED } = process.env;
+const { OWNER, ADOPTS, SECRET, UNPROTECTED } = process.env;
 const owner = OWNER ? new cosi.Deployment("owner", { driver, name: "orders", deletionPolicy: "Delete", protectData: !UNPROTECTED }) : undefined;
-if (ADOPTS) new cosi.Deployment("app", { driver, existingDeploymentId: ADOPTS });
+if (ADOPTS) new cosi.Deployment("app", { driver, existingDeploymentId: SECRET ? pulumi.secret(ADOPTS) : ADOPTS });
 export const id = owner?.deploymentId;
 `;
 
@@ -49,6 +50,15 @@ describe("the removal of a database's owner while the CLI skips its adopter [DAT
       assert.ok(await hasDatabase());
     });
   }
+
+  it("stops for an adopter that names the database with a secret", async () => {
+    await stack.up({ ...both, ADOPTS: "" });
+    both = { ...both, SECRET: "1" };
+    await stack.up(both);
+    const text = await stack.fail(command("up", "--target", "**::owner"), { ...both, OWNER: "" });
+    assert.match(errors(text).join(), /^\[OwnershipUnclear\] .*::app" uses it too/);
+    assert.ok(await hasDatabase());
+  });
 
   it("retains the database in the full update that the error advises", async () => {
     await stack.up({ ...both, OWNER: "" });
