@@ -10,6 +10,7 @@ const unsteady = new Set([
   "accountId",
   "kubeconfig",
   "grantedAt",
+  "__adoptedAt",
   "rotationSince",
   "checksum",
   // The history of a claim's replacements, which depends on the stack's earlier commands.
