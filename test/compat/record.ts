@@ -88,7 +88,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     proxy.actionFor = (request) => (isRevoke(request) ? "refuse" : "pass");
     await sandbox.stack.fail(up, update("2"));
     proxy.actionFor = (request) =>
-      isRevoke(request) || isTagging(request) || request.url.startsWith("/unsettled")
+      isRevoke(request) || isTagging(request) || isLifecycleWrite(request)
         ? "refuse"
         : request.action === "CreateAccessKey"
           ? "lose reply"
@@ -183,6 +183,10 @@ async function createObjectsOfLogins({ cluster, databases }: Sandbox): Promise<v
 
 function isTagging({ method, url }: { method: string; url: string }): boolean {
   return method === "PUT" && url.includes("tagging");
+}
+
+function isLifecycleWrite({ method, url }: { method: string; url: string }): boolean {
+  return method === "PUT" && url.includes("lifecycle");
 }
 
 function isRevoke({ action }: { action: string | undefined }): boolean {

@@ -32,11 +32,15 @@ new cosi.Bucket("drifted", {
   settings: { lifecycleRules: [{ id: "old", prefix: "tmp/", expirationDays: 30 }] },
 });
 const expiry = { Rules: [{ Status: "Enabled", Filter: { Prefix: "tmp/" }, Expiration: { Days: 30 } }] };
-new cosi.Bucket("unsettled", {
-  driver,
-  name: "unsettled",
-  deletionPolicy: "Delete",
-  parameters: update === 3 ? { bucketLifecycle: JSON.stringify(expiry) } : {},
+new objectbucket.ObjectBucketClaim("unsettled", {
+  namespace,
+  generateBucketName: "unsettled",
+  storageClass: new objectbucket.StorageClass("configurable", {
+    driver,
+    reclaimPolicy: "Delete",
+    allowedAdditionalConfig: ["bucketLifecycle"],
+  }),
+  additionalConfig: update === 3 ? { bucketLifecycle: JSON.stringify(expiry) } : {},
 });
 
 if (update === 3) {
