@@ -148,12 +148,12 @@ export const applications: readonly Application[] = [
     language: "sh",
     setup: `export PULUMI_BACKEND_URL="${folderUrl}state?s3ForcePathStyle=$S3_FORCE_PATH_STYLE"`,
     prepare: lines(
-      "export PULUMI_SKIP_UPDATE_CHECK=true PULUMI_CONFIG_PASSPHRASE=test",
+      "export PULUMI_SKIP_UPDATE_CHECK=true PULUMI_HIDE_NOTIFICATIONS=true PULUMI_CONFIG_PASSPHRASE=test",
       `printf 'name: app\\nruntime: yaml\\n' > Pulumi.yaml; STACK=$(tail -n 1 data.csv)`,
     ),
     write: lines(`pulumi stack init "$STACK"`, "pulumi refresh --yes"),
     read: "pulumi stack ls",
-    note: "Set `PULUMI_CONFIG_PASSPHRASE` from a Secret of your own, and `PULUMI_SKIP_UPDATE_CHECK=true` to contact only the store.",
+    note: "Set `PULUMI_CONFIG_PASSPHRASE` from a Secret of your own. To contact only the store, also set `PULUMI_SKIP_UPDATE_CHECK` and `PULUMI_HIDE_NOTIFICATIONS` to `true`.",
   },
   {
     name: "pyarrow",

@@ -78,6 +78,7 @@ export async function createPulumiEnvironment(
     PULUMI_BACKEND_URL: backendUrl,
     PULUMI_CONFIG_PASSPHRASE: options.passphrase ?? randomBytes(16).toString("hex"),
     PULUMI_SKIP_UPDATE_CHECK: "true",
+    PULUMI_HIDE_NOTIFICATIONS: "true",
     PULUMI_SKIP_CONFIRMATIONS: "true",
     PULUMI_DISABLE_AUTOMATIC_PLUGIN_ACQUISITION: "true",
     NO_COLOR: "1",
