@@ -6,10 +6,7 @@ import { Checkout } from "./support/checkout";
 import { Fixtures } from "./support/fixtures";
 
 /** The entries that have broken since the newest release. Each needs an upgrade step in the changelog. */
-const announcedBreaks = [
-  // The code `SettingKept` is gone.
-  "objectstorage.InvalidArgumentError(3)",
-];
+const announcedBreaks: string[] = [];
 
 /** State keys, and the names of annotations, tags and finalizers. */
 const storedFormat = /^(state|name):/;

@@ -320,3 +320,46 @@ describe("the fixtures of release 0.11.0", () => {
     assert.match(spec, /"prefix":"CATALOG_","secretRef":\{"name":"catalog"\}/);
   });
 });
+
+describe("the fixtures of release 0.12.0", () => {
+  const fixtures = new Fixtures("0.12.0");
+  const [apps, complete] = [fixtures.read("apps"), fixtures.read("complete")];
+  const resource = (end: string, { state } = apps) =>
+    state.deployment.resources.find(({ urn }) => urn.endsWith(end));
+
+  it("include a bucket that was left on purpose, and one that was declared late", () => {
+    assert.match(
+      JSON.stringify(resource(":Bucket::replaced")?.inputs?.["__dataMoves"]),
+      /"left":\["replaced-/,
+    );
+    assert.deepEqual(resource(":Bucket::late")?.inputs?.["__dataMoves"], { isLate: true });
+  });
+
+  it("include a former adoption", () => {
+    const adoptions = resource(":Bucket::adopter")?.outputs?.["__formerAdoptions"];
+    assert.match(JSON.stringify(adoptions), /"id":"left","owners":\["/);
+  });
+
+  it("include a policy that is recorded at the limit of tags, and a database that its logins own", () => {
+    assert.match(JSON.stringify(apps.store.buckets["tagged"]), /"Value":"cosi-deletion-policy=Retain"/);
+    assert.match(apps.databases.map(({ sql }) => sql).join("\n"), /"ownsDatabase":"true"/);
+  });
+
+  it("include the policy of a claim's class, and the class of its former bucket", () => {
+    const claim = resource(":Claim::replaced", complete);
+    assert.equal(claim?.inputs?.["__classPolicy"], "Retain");
+    assert.match(String(claim.outputs?.["__recorded"]), /'formerBuckets':\[\{'className':'retained'/);
+  });
+
+  it("include the API server's time of a granted key, and a second key of an ObjectBucketClaim", () => {
+    const access = resource(":BucketAccess::uploads-reader", complete);
+    assert.match(String(access?.outputs?.["__adoptedAt"]), /^\d{4}-/);
+  });
+
+  it("include a parameter with an unknown outcome, and the key that a failed grant was to replace", () => {
+    const interrupted = fixtures.read("interrupted");
+    const bucket = resource(":Bucket::unsettled", interrupted);
+    assert.deepEqual(bucket?.outputs?.["__unsettledKeys"], ["bucketLifecycle"]);
+    assert.match(JSON.stringify(resource("/cosi:BucketAccess::not-granted", interrupted)), /replacedLogin/);
+  });
+});

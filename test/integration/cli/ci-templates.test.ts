@@ -228,21 +228,24 @@ describe("the CI templates", () => {
       await review("passes", printedLine(comment), steps);
     });
 
-    it("keep working as users copied them from release 0.11.0", async () => {
-      const [release, steps] = ["0.11.0", deletion("photos-3f9a")];
-      const printed = printedLine((await review("fails", "", steps, release)).comment);
-      await review("passes", printed, steps, release);
+    for (const release of ["0.11.0", "0.12.0"]) {
+      it(`keep working as users copied them from release ${release}`, async () => {
+        const steps = deletion("photos-3f9a");
+        const printed = printedLine((await review("fails", "", steps, release)).comment);
+        await review("passes", printed, steps, release);
 
-      const manual = (allow: string, names = "") =>
-        deploy("up.yml", steps, { ...byHand(allow), "inputs.allow_data_loss": names }, release);
-      assert.equal((await manual(printed)).output["Up"], "applied\n");
-      // Their second input accepts nothing any more. The review says why, and prints the line for the first one.
-      const named = await manual("", "photos-3f9a");
-      assert.deepEqual([named.failed, printedLine(named.summary)], ["Plan", printed]);
-      assert.match(named.summary, /cannot be read.*It must start with "Allow:"/);
-      const jobs = `${gitLabScript("plan", release)}\n${gitLabScript("apply", release)}`;
-      assert.match((await gitLab(jobs, { ALLOW: printed })).stdout, /applied\n$/);
-    });
+        const manual = (allow: string, names = "") =>
+          deploy("up.yml", steps, { ...byHand(allow), "inputs.allow_data_loss": names }, release);
+        assert.equal((await manual(printed)).output["Up"], "applied\n");
+        const jobs = `${gitLabScript("plan", release)}\n${gitLabScript("apply", release)}`;
+        assert.match((await gitLab(jobs, { ALLOW: printed })).stdout, /applied\n$/);
+        if (release !== "0.11.0") return;
+        // Their second input accepts nothing any more. The review says why, and prints the line for the first one.
+        const named = await manual("", "photos-3f9a");
+        assert.deepEqual([named.failed, printedLine(named.summary)], ["Plan", printed]);
+        assert.match(named.summary, /cannot be read.*It must start with "Allow:"/);
+      });
+    }
 
     it("fail a job without secrets with the cause, and pass once a member has pushed its commits", async () => {
       setPreview([]);
