@@ -1,6 +1,6 @@
 module pulumi-cosi.local/tools/bucket-operator
 
-go 1.25.0
+go 1.27.0
 
 require (
 	github.com/kube-object-storage/lib-bucket-provisioner v0.0.0-20221122204822-d1a8c34382f1

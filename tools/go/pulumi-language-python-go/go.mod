@@ -1,6 +1,6 @@
 module pulumi-cosi.local/tools/pulumi-language-python-go
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/Microsoft/go-winio v0.5.2 // indirect

@@ -1,6 +1,6 @@
 module pulumi-cosi.local/tools/reloader
 
-go 1.26.8
+go 1.27.0
 
 tool github.com/stakater/Reloader
 

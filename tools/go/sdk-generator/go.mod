@@ -1,6 +1,6 @@
 module pulumi-cosi.local/tools/sdk-generator
 
-go 1.26.8
+go 1.27.0
 
 require github.com/pulumi/pulumi/pkg/v3 v3.278.0
 

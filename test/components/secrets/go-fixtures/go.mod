@@ -1,3 +1,3 @@
 module pulumi-cosi.local/test/go-fixtures
 
-go 1.24
+go 1.27.0
