@@ -1,7 +1,7 @@
 # The bundled drivers. Build it in a folder that holds one tarball of this package: see examples/self-service/README.md.
 
-# Any image with Node.js 22 or later, npm, tar and a shell.
-ARG BASE_IMAGE=docker.io/library/node:22-slim
+# Any image with Node.js 26 or later, npm, tar and a shell.
+ARG BASE_IMAGE=docker.io/library/node:26-slim
 FROM ${BASE_IMAGE}
 
 USER 0

@@ -17,7 +17,7 @@ jobs:
     permissions:
       contents: read
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       # --init reaps the processes that the kill tests leave without a parent.
       # --privileged allows the namespaces and mounts of the drivers' isolation tests.
       options: --init --privileged
@@ -94,8 +94,7 @@ jobs:
       - uses: actions/download-artifact@v5
         with:
           name: release
-      # Trusted publishing needs a newer npm than Node 22 has.
       - uses: actions/setup-node@v5
         with:
-          node-version: 24
+          node-version: 26
       - run: npm publish ./*.tgz --provenance --access public

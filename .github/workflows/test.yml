@@ -27,7 +27,7 @@ jobs:
     timeout-minutes: 90
     # The set-up unpacks Ceph from the distribution's packages, which is tested on Debian 12.
     container:
-      image: node:22-bookworm
+      image: node:26-bookworm
       # --init reaps the processes that the kill tests leave without a parent.
       # --privileged allows the namespaces and mounts of the drivers' isolation tests and of the local node.
       options: --init --privileged

@@ -10,6 +10,11 @@ spec:
   projectRepo: https://git.example.org/acme/photos.git
   branch: refs/heads/main
 
+  # pulumi-cosi needs Node.js 26, which the default image may lack.
+  workspaceTemplate:
+    spec:
+      image: pulumi/pulumi-nodejs-26:3.278.0
+
   # Deleting the Stack revokes its keys and applies each bucket's deletion policy.
   destroyOnFinalize: true
   # Without this, the operator destroys in a folder without node_modules. That fails, and the keys stay valid.

@@ -65,3 +65,20 @@ describe("--help and --version", () => {
     });
   }
 });
+
+describe("a bundled driver", () => {
+  function startOn(nodeVersion: string, name: string) {
+    const script = `Object.defineProperty(process.versions, "node", { value: "${nodeVersion}" });
+      require(process.argv[1]);`;
+    return promisify(execFile)(process.execPath, ["-e", script, resolve(root, bin[name] ?? "")], { env: {} });
+  }
+
+  for (const name of drivers) {
+    it(`${name} does not start on a Node.js that reports a version before 26`, async () => {
+      const stderr = `${name}: Node.js 24.21.0 is too old. Install Node.js 26 or later, and repeat the command.\n`;
+      await assert.rejects(startOn("24.21.0", name), { code: 1, stderr });
+      // On a supported version, it goes on to read its empty environment.
+      await assert.rejects(startOn("26.0.0", name), { code: 78 });
+    });
+  }
+});

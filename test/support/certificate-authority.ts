@@ -43,7 +43,7 @@ export class CertificateAuthority {
     const alternatives = sequence(oid("551d11"), octets(sequence(...entries)));
     return {
       cert: this.#certificate(subject, publicKey, [alternatives], validFor),
-      key: privateKey.export({ type: "pkcs8", format: "pem" }).toString(),
+      key: privateKey.export({ type: "pkcs8", format: "pem" }),
     };
   }
 

@@ -33,7 +33,7 @@ export class HttpProxy {
   /** @param driver Path of the driver's socket. */
   constructor(driver: string) {
     this.#server.on("session", (session) => this.#sessions.add(session));
-    this.#server.on("stream", (stream, headers) => {
+    this.#server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
       // The client may have cancelled the call.
       stream.on("error", () => undefined);
       void bodyOf(stream).then(async (body) => {

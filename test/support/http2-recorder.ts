@@ -21,7 +21,7 @@ export class Http2Recorder {
 
   constructor(replies: Readonly<Record<string, Uint8Array>>) {
     this.#server.on("session", (session) => this.#sessions.add(session));
-    this.#server.on("stream", (stream, headers) => {
+    this.#server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
       const chunks: Buffer[] = [];
       stream.on("data", (chunk: Buffer) => chunks.push(chunk));
       stream.on("end", () => {

@@ -4,14 +4,13 @@ import { join } from "node:path";
 import { cacheFolder } from "../toolchain/cache-folder";
 import { provideNpmTools } from "../toolchain/npm-tools";
 
-/** The runtimes and package managers that users' projects may use. */
+/** The package managers that users' projects may use. */
 export interface Consumers {
-  /** Folder of the next long-term release of Node, for PATH. */
-  readonly node24: string;
-  /** Folder with npm 12 and that Node, for PATH. */
+  /** Folder with npm 12, for PATH. */
   readonly npm12: string;
-  /** Scripts for Node. */
+  /** A program. */
   readonly pnpm: string;
+  /** Scripts for Node. */
   readonly yarnClassic: string;
   readonly yarnBerry: string;
   /** The package managers' download cache. */
@@ -20,7 +19,7 @@ export interface Consumers {
 
 /**
  * Installs the tools in this folder's package.json into the cache. They are not dependencies of the repository,
- * because a second `node` in node_modules/.bin could shadow the real one.
+ * because a second `npm` in node_modules/.bin could shadow the real one.
  *
  * @throws Error with npm's output.
  */
@@ -29,9 +28,8 @@ export async function provideConsumers(): Promise<Consumers> {
   const downloads = join(cacheFolder(), "consumers", "downloads");
   await mkdir(downloads, { recursive: true });
   return {
-    node24: join(modules, "node", "bin"),
     npm12: join(modules, ".bin"),
-    pnpm: join(modules, "pnpm", "bin", "pnpm.mjs"),
+    pnpm: join(modules, ".bin", "pnpm"),
     yarnClassic: join(modules, "yarn", "bin", "yarn.js"),
     yarnBerry: join(modules, "@yarnpkg", "cli-dist", "bin", "yarn.js"),
     downloads,

@@ -3,7 +3,6 @@
  * reviews a rename, destroys the stack and verifies that only the adopted bucket is left. options.ts describes the
  * arguments.
  */
-import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ApiServer } from "../local/api-server";
@@ -232,7 +231,9 @@ async function waitForInterrupt(stack: Stack, { kubeconfig }: ControlPlane, stor
   if ("AWS_ACCESS_KEY_ID" in variables) console.log(`aws --endpoint-url ${store.endpoint} s3 ls`);
   // Keep the process alive. The shutdown hooks stop the servers on Ctrl-C.
   setInterval(() => undefined, 60_000);
-  await once(process, "exit");
+  await new Promise((resolve) => {
+    process.once("exit", resolve);
+  });
 }
 
 async function verifyCleanup({ api, admin }: Servers, namespace: string, appBucket: string): Promise<void> {

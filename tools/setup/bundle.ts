@@ -29,7 +29,7 @@ export async function writeBundle(
     bundle: true,
     platform: "node",
     format: "cjs",
-    target: "node22",
+    target: "node26",
     metafile: true,
     legalComments: "none",
     // Node.js keeps module source in memory, at two bytes per character if any character is outside Latin-1.

@@ -36,7 +36,7 @@ function transpile(fileName, source, entry) {
     sourcefile: fileName,
     loader: "ts",
     format: "cjs",
-    target: "node22",
+    target: "node26",
     tsconfigRaw: fs.readFileSync(tsconfig, "utf8"),
     sourcemap: "external",
     sourcesContent: false,

@@ -101,7 +101,7 @@ function isBuildable(name: Requirement): boolean {
 /** @returns The name, the version, and the source unless it is the cache. */
 async function provide(name: Requirement, report: Report, build: boolean): Promise<string> {
   if (name === "azurite") return provideAzurite().then(() => "Azurite and the Azure SDK");
-  if (name === "package-managers") return provideConsumers().then(() => "pnpm, Yarn and Node.js 24");
+  if (name === "package-managers") return provideConsumers().then(() => "npm 12, pnpm and Yarn");
   if (name === "python-packages") return providePythonPackages().then(() => "Pulumi's Python SDK");
   if (name === "python-clients") return providePythonClients().then(() => "S3 clients for Python");
   if (name === "buildah") return provideBuildah().then(({ version }) => `buildah ${version}`);

@@ -1,6 +1,6 @@
 #!/usr/bin/env node
 /*
- * The entry point of the npm scripts. It works in a fresh checkout with Node 20 or later: it installs the
+ * The entry point of the npm scripts. It works in a fresh checkout with only Node.js: it installs the
  * dependencies, switches to the Node version that they pin, and runs commands.ts.
  */
 import { createRequire } from "node:module";

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import type { Reference } from "../../test/support/recovery/kills/harness";
 import { pointText, killTargets } from "../../test/support/recovery/kills/point";
+import { samples } from "../../test/support/samples";
 
 /** All kill points of a command: each step of its uninterrupted run, combined with each process to kill. */
 export function allPoints(command: string, { events }: Reference): string[] {
@@ -14,5 +15,5 @@ export function allPoints(command: string, { events }: Reference): string[] {
 export function pickPoints(points: readonly string[], seed: number, count: number): string[] {
   const length = Math.min(count, points.length);
   const some = fc.shuffledSubarray([...points], { minLength: length, maxLength: length });
-  return fc.sample(some, { seed, numRuns: 1 }).flat();
+  return samples(some, seed, 1).flat();
 }

@@ -1,4 +1,5 @@
 import fc from "fast-check";
+import { errorText } from "../../provider/util/error-text";
 import { ResponseHarness } from "../../test/support/drivers/responses/response-harness";
 import { caseArbitrary } from "../../test/support/drivers/responses/response-case";
 import type { SoakReport } from "./report";
@@ -22,12 +23,13 @@ export async function soakReplies(options: {
   const bench = await new ResponseHarness().start();
   const failures: string[] = [];
   try {
-    const property = fc.asyncProperty(caseArbitrary, (given) => bench.check(given));
+    const property = fc.property(caseArbitrary, (given) => bench.check(given));
     for (let seed = options.seed; bench.sent < options.count; seed += 1) {
-      const details = await fc.check(property, { seed, numRuns: casesPerSeed });
-      if (details.failed) {
-        const report = fc.defaultReportMessage(details) ?? "";
-        failures.push(`seed ${seed}: ${String(details.errorInstance)}\n${report}`);
+      try {
+        await fc.assert(property, { seed, numRuns: casesPerSeed });
+      } catch (error) {
+        const cause = error instanceof Error ? error.cause : undefined;
+        failures.push(`seed ${seed}: ${errorText(cause)}\n${errorText(error)}`);
       }
       if (failures.length >= enoughFailures) break;
     }

@@ -28,7 +28,7 @@ export function goBuildSource(cache: ToolCache, environment: Environment): ToolS
       if (!(await hasGo(goEnvironment))) {
         return {
           reason: "go is not on your PATH",
-          remedy: "install Go 1.21 or later from https://go.dev/dl/ and run the same command again",
+          remedy: "install Go 1.27 or later from https://go.dev/dl/ and run the same command again",
         };
       }
       const log = join(cache.folder, "logs", `${tool.name}.log`);

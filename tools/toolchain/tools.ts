@@ -298,10 +298,10 @@ export const tools = {
   // Runs the Python example.
   python3: {
     name: "python3",
-    version: "3.12.15",
-    user: { kind: "path", versionArguments: ["--version"], minimum: "3.11" },
+    version: "3.15.1",
+    user: { kind: "path", versionArguments: ["--version"], minimum: "3.15" },
     release: () => ({ absent: "no download with a checksum is pinned" }),
-    conda: { package: "python", version: "3.12.15" },
+    conda: { package: "python", version: "3.15.1" },
   },
   // Validates the workflow files that users copy.
   actionlint: {

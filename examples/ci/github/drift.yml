@@ -52,7 +52,7 @@ jobs:
           git checkout --quiet --detach "$commit"
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - name: Install
         run: npm ci

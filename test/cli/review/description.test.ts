@@ -158,7 +158,7 @@ describe("review --description", () => {
       "a:",
     ];
     for (const name of names) assert.match(await paste([deleted(name)]), /^Allow: data-loss:[\w%:-]+$/);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.string({ unit: "binary", minLength: 1 }), { minLength: 1 }), (some) => {
         const entries = some.map((name) => `data-loss:${name}`);
         assert.deepEqual(readDescription(allowLine(entries)), { entries });

@@ -55,7 +55,7 @@ describe("generated sequences of limits that go missing, in memory", () => {
       let deployed: Forms = { prefix: "narrow output", allowDelete: "narrow", filter: "narrow output" };
       let [forms, ruleId] = [deployed, 0];
       await up(programOf(forms, ruleId));
-      for (const { input, form: next, command } of fc.sample(step, { seed, numRuns: 12 })) {
+      for (const { input, form: next, command } of await fc.sample(step, { seed, numRuns: 12 })) {
         forms = { ...forms, [input]: next };
         if (Object.values(forms).includes("missing")) {
           assertCode(await failingUp(programOf(forms, ruleId), command), "MissingOutput");

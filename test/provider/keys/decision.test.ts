@@ -187,7 +187,7 @@ describe("the decision to revoke a key [DATA-015]", () => {
     });
   }
 
-  it("never waits past the limit, keeps an unlisted key, or revokes one that is not its own", () => {
+  it("never waits past the limit, keeps an unlisted key, or revokes one that is not its own", async () => {
     const facts = fc.record(
       {
         cause: fc.constantFrom(...causes),
@@ -204,7 +204,7 @@ describe("the decision to revoke a key [DATA-015]", () => {
       },
       { requiredKeys: ["cause"] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(facts, (given) => {
         const { action } = decideRevoke(given);
         if (action === "wait") assert.ok(given.mayWait);

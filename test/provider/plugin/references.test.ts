@@ -63,7 +63,7 @@ function throughYaml(value: unknown, nested = false): unknown {
 
 const command = ["cosi-driver-s3"];
 const { privateKey } = generateKeyPairSync("ec", { namedCurve: "prime256v1" });
-const key = privateKey.export({ type: "pkcs8", format: "pem" }).toString();
+const key = privateKey.export({ type: "pkcs8", format: "pem" });
 const tls = { certFile: "/etc/cosi/tls.crt", key };
 
 /** Drivers with secret inputs, and the paths of those secrets in a bucket's state. */

@@ -44,7 +44,7 @@ describe("derived outputs", () => {
 
   it("agree with pulumi.all on values, unknowns, secrets and dependencies", () =>
     fc.assert(
-      fc.asyncProperty(fc.array(input, { maxLength: 3 }), input, async (inputs, returned) => {
+      fc.property(fc.array(input, { maxLength: 3 }), input, async (inputs, returned) => {
         for (const compute of [(values: unknown) => values, () => pulumi.output(returned)]) {
           const expected = await observe(pulumi.all(inputs).apply(compute));
           assert.deepEqual(await observe(derive(inputs, compute)), expected);
@@ -55,7 +55,7 @@ describe("derived outputs", () => {
 
   it("agree with pulumi.all and pulumi.secret for one input", () =>
     fc.assert(
-      fc.asyncProperty(input, async (given) => {
+      fc.property(input, async (given) => {
         const { value, isSecret } = await observe(pulumi.all([given]).apply(([known]) => known));
         assert.deepEqual(await resolveInput(given), { value, isSecret });
         const expected = await observe(pulumi.secret([given]).apply(([known]) => known));

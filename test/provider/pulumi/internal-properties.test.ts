@@ -25,9 +25,9 @@ function settled(output: pulumi.Output<unknown>): Promise<unknown> {
 }
 
 describe("the serialized string of internal properties", () => {
-  it("is deterministic and can hold any properties", () => {
+  it("is deterministic and can hold any properties", async () => {
     const record = fc.dictionary(fc.string(), fc.jsonValue());
-    fc.assert(
+    await fc.assert(
       fc.property(record, (properties) => {
         const text = encodeInternal(properties);
         const reversed = Object.fromEntries(Object.entries(properties).reverse());

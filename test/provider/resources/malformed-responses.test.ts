@@ -176,7 +176,7 @@ describe("a malformed response", () => {
     const reply = fc.array(part, { maxLength: 3 }).map((parts) => Buffer.concat(parts));
     const rpc = fc.constantFrom(...(Object.keys(paths) as Rpc[]));
     await fc.assert(
-      fc.asyncProperty(rpc, reply, async (of, response) => {
+      fc.property(rpc, reply, async (of, response) => {
         const { error, lines } = await outcome(of, response);
         assert.ok(error === undefined || isOurs(error), `${of}: ${String(error)}`);
         const shown = [String(error), ...lines].join("\n");

@@ -62,8 +62,8 @@ describe("a Kubernetes quantity", () => {
     }
   });
 
-  it("is equal for different notations of the same value [OBC-080]", () => {
-    fc.assert(
+  it("is equal for different notations of the same value [OBC-080]", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (count) => {
         assert.equal(billionthsOf(`${count}Ki`), billionthsOf(String(count * 1024)));
         assert.equal(billionthsOf(`${count}k`), billionthsOf(`${count}000`));

@@ -64,8 +64,8 @@ describe("sameValue", () => {
     }
   });
 
-  it("is JSON equality, ignoring key order and null", () => {
-    fc.assert(
+  it("is JSON equality, ignoring key order and null", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         assert.ok(sameValue(value, JSON.parse(JSON.stringify(value))));
         assert.ok(sameValue(value, reversed(value)));

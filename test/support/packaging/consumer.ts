@@ -82,7 +82,7 @@ async function makeConsumer(name: ManagerName, typescript: string): Promise<Cons
     version: "1.0.0",
     private: true,
     dependencies: { "@pulumi/pulumi": "^3.278.0", "pulumi-cosi": `file:${tarball.file}` },
-    devDependencies: { "@types/node": "^22.20.0", "ts-node": "^10.9.2", typescript },
+    devDependencies: { "@types/node": "^26.6.13", "ts-node": "^10.9.2", typescript },
   });
   await manager.install(folder);
   const compiler = path.join(folder, "node_modules", "typescript", "bin", "tsc");

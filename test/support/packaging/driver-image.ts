@@ -37,7 +37,7 @@ export async function buildDriverImage(name: string, folder: string): Promise<st
   return archive;
 }
 
-/** In place of `node:22-slim`, because tests pull no image: BusyBox, and this machine's Node.js and npm. */
+/** In place of `node:26-slim`, because tests pull no image: BusyBox, and this machine's Node.js and npm. */
 async function baseImage(folder: string): Promise<string> {
   const { busybox } = (await provideContainerRuntime()).programs;
   const npm = fs.realpathSync(execFileSync("sh", ["-c", "command -v npm"], { encoding: "utf8" }).trim());

@@ -78,8 +78,8 @@ function commandOf(name: ManagerName, consumers: Consumers, registry: string): C
     }
     case "pnpm":
       return {
-        program: process.execPath,
-        prefix: [consumers.pnpm],
+        program: consumers.pnpm,
+        prefix: [],
         args: ["install", "--prefer-offline", `--registry=${registry}`],
         env: {
           XDG_DATA_HOME: own("pnpm-data"),

@@ -5,6 +5,7 @@ import type { StackName } from "./model/world";
 import { operations, themes, type Operation, type OperationName, type Theme } from "./operations";
 import type { Sequence, Step } from "./sequence";
 import { deleteStages } from "./stores/garage-proxy";
+import { samples } from "../samples";
 
 /** What one sequence draws from. */
 interface Mixture {
@@ -284,7 +285,7 @@ function sample(
     arbitraries.set(JSON.stringify(mixture), built);
     return built.map((generated) => ({ backends, steps: generated }));
   });
-  const [sequence] = fc.sample(fc.noBias(arbitrary), { seed, numRuns: 1 });
+  const [sequence] = samples(arbitrary, seed, 1);
   if (sequence === undefined) throw new Error(`fast-check generated nothing for seed ${seed}.`);
   return sequence;
 }

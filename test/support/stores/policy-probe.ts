@@ -7,6 +7,7 @@ import { directFetch } from "../../../tools/local/direct-fetch";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type AccessKey } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
+import { samples } from "../samples";
 
 /** `member` has a policy of its own that allows it to list, read, write and delete. `stranger` has no rights. */
 export type Caller = "anonymous" | "member" | "stranger";
@@ -72,7 +73,7 @@ export function generatePolicies(users: readonly string[], seed: number, count: 
     const others = fc.array(statement("Deny", "Deny", "Allow"), { maxLength: 2 });
     return fc.tuple(statement("Allow"), others).map(([first, rest]) => [first, ...rest]);
   };
-  return fc.sample(fc.oneof(policy(true), policy(false)), { seed, numRuns: count });
+  return samples(fc.oneof(policy(true), policy(false)), seed, count);
 }
 
 const readObjects = ["in/read", "out/read.txt"];

@@ -11,7 +11,7 @@ const go = 'require("./tools/languages/provide-packages").provideGoPackages()';
 const npm = 'require("./tools/azurite/provide-azurite").provideAzurite()';
 
 const withoutVenv = {
-  python3: '[ "$1" = --version ] && echo Python 3.11.2 || { echo no ensurepip; exit 1; }',
+  python3: '[ "$1" = --version ] && echo Python 3.15.1 || { echo no ensurepip; exit 1; }',
 };
 const withoutModules = { go: '[ "$1" = env ] || { echo no module >&2; exit 1; }' };
 const inTest = { [providedToolsVariable]: "*" };

@@ -163,7 +163,7 @@ describe("a tool that is built with Go", () => {
       );
       assert.deepEqual(answer, {
         reason: "go is not on your PATH",
-        remedy: "install Go 1.21 or later from https://go.dev/dl/ and run the same command again",
+        remedy: "install Go 1.27 or later from https://go.dev/dl/ and run the same command again",
       });
     });
   });

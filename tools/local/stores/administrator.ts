@@ -62,7 +62,7 @@ function iamAdministrator(store: StoreAccess): Administrator {
 
 function minioAdministrator(store: LocalStore): Administrator {
   const call = adminClient(store, "minio");
-  // Read from disk: decrypting the response of list-users requires Argon2, which Node 22 lacks.
+  // Read from disk, because the response of list-users is slow to decrypt.
   const stored = (kind: string) => {
     const folder = join(store.folder, "data", `.${store.product.toLowerCase()}.sys`, "config", "iam", kind);
     return Promise.resolve(existsSync(folder) ? readdirSync(folder) : []);

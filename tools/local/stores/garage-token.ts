@@ -1,7 +1,6 @@
-import { randomBytes } from "node:crypto";
+import { argon2Sync, randomBytes } from "node:crypto";
 import { join } from "node:path";
-
-import { argon2id } from "@noble/hashes/argon2";
+import { DatabaseSync } from "node:sqlite";
 
 /** What Garage stores for a token: its Argon2id parameters, 16 bytes of salt and 32 bytes of hash. */
 const STORED_HASH = /\$argon2id\$v=19\$m=19456,t=2,p=1\$[\w+/]{22}\$[\w+/]{43}/;
@@ -15,7 +14,6 @@ const STORED_HASH = /\$argon2id\$v=19\$m=19456,t=2,p=1\$[\w+/]{22}\$[\w+/]{43}/;
  * @param token - The `secretToken` of `CreateAdminToken`, which is an ID and a secret, separated by a dot.
  */
 export function lowerHashCost(folder: string, token: string): void {
-  const { DatabaseSync } = loadSqlite();
   const database = new DatabaseSync(join(folder, "meta", "db.sqlite"), { timeout: 60_000 });
   try {
     const table = "tree_admin_token_COLON_table";
@@ -32,21 +30,11 @@ export function lowerHashCost(folder: string, token: string): void {
   }
 }
 
-/** Node 22 warns that the module is experimental, and the tests of the demo accept no warning. */
-function loadSqlite() {
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => undefined;
-  try {
-    return process.getBuiltinModule("node:sqlite");
-  } finally {
-    process.emitWarning = emitWarning;
-  }
-}
-
 /** The record states the length of the hash, so a longer salt makes up for the shorter parameters. */
 function cheapHashOf(token: string): string {
   const salt = randomBytes(19);
-  const hash = argon2id(token, salt, { m: 8, t: 1, p: 1, dkLen: 32 });
-  const parts = [salt, hash].map((bytes) => Buffer.from(bytes).toString("base64").replaceAll("=", ""));
+  const cost = { memory: 8, passes: 1, parallelism: 1 };
+  const hash = argon2Sync("argon2id", { message: token, nonce: salt, tagLength: 32, ...cost });
+  const parts = [salt, hash].map((bytes) => bytes.toString("base64").replaceAll("=", ""));
   return ["", "argon2id", "v=19", "m=8,t=1,p=1", ...parts].join("$");
 }

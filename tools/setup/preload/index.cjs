@@ -10,9 +10,7 @@ const script = process.argv[1] ?? "";
 
 // Pulumi sets a V8 flag in a program, but not in a provider, and V8 rejects code that was cached under other flags.
 const compileCache = path.join(root, ".setup", "compile-cache");
-// A test of the set-up may run a version of Node that lacks the function.
-if ("enableCompileCache" in Module)
-  Module.enableCompileCache(script.includes("/cmd/run") ? path.join(compileCache, "programs") : compileCache);
+Module.enableCompileCache(script.includes("/cmd/run") ? path.join(compileCache, "programs") : compileCache);
 
 require("./resolved-paths.cjs").cacheResolvedPaths(root);
 require("./deferred-compiler.cjs").deferCompiler(root);

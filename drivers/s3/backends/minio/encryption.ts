@@ -1,12 +1,13 @@
-import { createCipheriv, createDecipheriv, pbkdf2, randomBytes } from "node:crypto";
+import { argon2, createCipheriv, createDecipheriv, pbkdf2, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
 
-/** The method that uses PBKDF2 and AES-256-GCM. The others use Argon2id, which takes about a second. */
+/** The method that uses PBKDF2 and AES-256-GCM. The others use Argon2id, which is slow by design. */
 const METHOD = 2;
 const ROUNDS = 8192;
 const LAST_FRAGMENT = 0x80;
 /** The method that uses Argon2id and ChaCha20-Poly1305. MinIO selects it on processors without AES instructions. */
 const CHACHA_METHOD = 1;
+const ARGON2 = { passes: 1, memory: 65_536, parallelism: 4, tagLength: 32 };
 const FRAGMENT_BYTES = 16_384;
 const TAG_BYTES = 16;
 /** The salt, the method and the nonce. */
@@ -55,7 +56,7 @@ export async function decryptBody(password: string, body: Buffer): Promise<strin
   const key =
     method === METHOD
       ? await promisify(pbkdf2)(password, salt, ROUNDS, 32, "sha256")
-      : (await import("@noble/hashes/argon2")).argon2id(password, salt, { t: 1, m: 65_536, p: 4, dkLen: 32 });
+      : await promisify(argon2)("argon2id", { message: password, nonce: salt, ...ARGON2 });
   // Both ciphers have the same interface.
   const algorithm = (method === CHACHA_METHOD ? "chacha20-poly1305" : "aes-256-gcm") as "aes-256-gcm";
   const iv = (counter: number) => {

@@ -52,7 +52,7 @@ export class MinioExtras {
     ];
   }
 
-  /** Each response takes a second to decrypt, so one request covers all users. */
+  /** Each response is slow to decrypt, so one request covers all users. */
   async #list(): Promise<Map<string, unknown>> {
     const { secretAccessKey } = await this.store.s3.config.credentials();
     const decode = (body: Buffer) =>

@@ -31,7 +31,7 @@ export function minioListing({ s3 }: Store, api: MinioApi): Listing {
       for (const { name, record } of await accounts()) records.set(name, record);
       yield { entries: [...records].map(([name, record]) => ({ name, record })) };
     },
-    // The list of users takes a second to decrypt.
+    // The list of users is slow to decrypt.
     async *accounts() {
       yield { entries: await accounts() };
     },

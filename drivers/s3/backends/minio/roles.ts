@@ -39,7 +39,7 @@ interface Provider {
  */
 export class MinioRoles implements RoleStore {
   readonly oidc: OidcSettings | undefined;
-  /** MinIO changes its providers only in a restart, and each response takes a second to decrypt. */
+  /** MinIO changes its providers only in a restart, and each response is slow to decrypt. */
   #provider: Promise<Provider> | undefined;
 
   constructor(

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { queryAs } from "../../../support/drivers/postgres-query";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
 import { readerSequences, runReaderSequence } from "../../../support/sequences/databases/reader-sequence";
 import type { Declaration } from "../../../support/sequences/executors/executor";
+import { samples } from "../../../support/samples";
 
 describe("a reader with a row policy that is removed and restored, on PostgreSQL", function () {
   this.timeout(180_000);
@@ -66,7 +66,7 @@ describe("a reader with a row policy that is removed and restored, on PostgreSQL
 
   describe("in generated sequences", () => {
     const numRuns = Number(process.env["PULUMI_COSI_TEST_DATABASE_SEQUENCES"] ?? 3);
-    for (const [index, sequence] of fc.sample(fc.noBias(readerSequences), { seed: 1, numRuns }).entries()) {
+    for (const [index, sequence] of samples(readerSequences, 1, numRuns).entries()) {
       const steps = sequence.map(
         ({ edit, isRemovedAndRestored }) => `${edit}${isRemovedAndRestored ? ", restore" : ""}`,
       );

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import fc from "fast-check";
 import { assertCode } from "../../../support/errors";
 import { query, queryAs } from "../../../support/drivers/postgres-query";
 import { printedMove } from "../../../support/leave-data";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
 import { databaseSequences, runDatabaseSequence } from "../../../support/sequences/databases/sequence";
+import { samples } from "../../../support/samples";
 
 describe("the settings of an AppDatabase, on PostgreSQL", function () {
   this.timeout(180_000);
@@ -303,7 +303,7 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
 
   describe("in generated sequences", () => {
     const numRuns = Number(process.env["PULUMI_COSI_TEST_DATABASE_SEQUENCES"] ?? 10);
-    for (const [index, sequence] of fc.sample(fc.noBias(databaseSequences), { seed: 1, numRuns }).entries()) {
+    for (const [index, sequence] of samples(databaseSequences, 1, numRuns).entries()) {
       const steps = sequence.steps.map(({ fault = "up", next }) => `${fault}, ${next}`);
       it(`${index}: ${steps.join("; ")}`, () => runDatabaseSequence(stack, `sequence_${index}`, sequence));
     }

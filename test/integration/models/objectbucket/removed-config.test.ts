@@ -59,7 +59,7 @@ describe("a change of additionalConfig, on fake servers [OBC-076]", () => {
       { bucketLifecycle: fc.constantFrom(bucketLifecycle, ""), bucketPolicy: fc.constant(bucketPolicy) },
       { requiredKeys: [] },
     );
-    const steps = fc.sample(fc.record({ config, outage }, { requiredKeys: ["config"] }), {
+    const steps = await fc.sample(fc.record({ config, outage }, { requiredKeys: ["config"] }), {
       seed: 134,
       numRuns: 24,
     });

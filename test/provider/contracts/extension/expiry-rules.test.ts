@@ -110,7 +110,7 @@ describe("a rule of a lifecycle document", () => {
     assert.equal(read({ Filter: { PREFIX: "a/", prefix: "b/", Suffix: "c" } }).filter.prefix, "b/");
   });
 
-  it("reads the same in any case of its keys", () => {
+  it("reads the same in any case of its keys", async () => {
     const And = { Prefix: "Tmp/", Tags: [tag("Kind")], ObjectSizeGreaterThan: 1, ObjectSizeLessThan: 9 };
     const text = textOf(enabled({ ID: "Tmp", Filter: { And }, ...versions(3, 2), ...days(7) }));
     const meaning = (document: string) => rulesIn(document).map((rule) => ({ ...rule, source: "" }));
@@ -118,8 +118,8 @@ describe("a rule of a lifecycle document", () => {
       meaning(text).map(({ id, isEnabled, isCertain }) => [id, isEnabled, isCertain]),
       [["Tmp", true, true]],
     );
-    fc.assert(
-      fc.property(fc.infiniteStream(fc.boolean()), (flips) => {
+    await fc.assert(
+      fc.property(fc.iterator(fc.boolean()), (flips) => {
         const flip = (letter: string) => (flips.next().value ? letter.toUpperCase() : letter.toLowerCase());
         assert.deepEqual(
           meaning(text.replaceAll(/"\w+":/g, (key) => key.replaceAll(/\w/g, flip))),

@@ -17,8 +17,8 @@ describe("computedName", () => {
     assert.equal(computedName("00ff", "photos", reordered), pinned);
   });
 
-  it("is valid for every driver, for any logical name", () => {
-    fc.assert(
+  it("is valid for every driver, for any logical name", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary", maxLength: 200 }), fc.string(), (logicalName, seed) => {
         const name = computedName(seed, logicalName, {});
         assert.match(name, /^[a-z0-9](?:[a-z0-9-]{0,61}[a-z0-9])$/);
@@ -27,9 +27,9 @@ describe("computedName", () => {
     );
   });
 
-  it("differs if the seed, logical name or identity differs", () => {
+  it("differs if the seed, logical name or identity differs", async () => {
     const tuple = fc.tuple(fc.string(), fc.string(), fc.dictionary(fc.string(), fc.string()));
-    fc.assert(
+    await fc.assert(
       fc.property(tuple, tuple, (left, right) => {
         fc.pre(JSON.stringify(left) !== JSON.stringify(right));
         const same = computedName(...left) === computedName(...right);

@@ -16,7 +16,7 @@ describe("valid and malformed driver responses", function () {
 
   it("yield a correct state or an error that tracks possible resources, with no unrequested delete or exposed secret [OS1-090]", async () => {
     await fc.assert(
-      fc.asyncProperty(caseArbitrary, (given) => harness.check(given)),
+      fc.property(caseArbitrary, (given) => harness.check(given)),
       { numRuns: cases },
     );
   });

@@ -270,7 +270,7 @@ describe("a driver on the network", () => {
     const protect = { cipher: "aes-256-cbc", passphrase: "a passphrase" } as const;
     const { privateKey } = generateKeyPairSync("rsa", { modulusLength: 2048 });
     for (const type of ["pkcs8", "pkcs1"] as const) {
-      const key = privateKey.export({ type, format: "pem", ...protect }).toString();
+      const key = privateKey.export({ type, format: "pem", ...protect });
       const settings: TlsSettings = { ca: authority.cert, ...client, key };
       const problem = "has a PRIVATE KEY protected by a passphrase";
       assert.ok(tlsProblem(settings)?.startsWith(`has a key that ${problem}`), type);
@@ -337,7 +337,7 @@ describe("a driver on the network", () => {
     const heard: Buffer[] = [];
     const plain = net.createServer((socket) => {
       socket.on("error", () => undefined);
-      socket.once("data", (bytes) => {
+      socket.once("data", (bytes: Buffer) => {
         heard.push(bytes);
         socket.end("HTTP/1.1 400 Bad Request\r\n\r\n");
       });

@@ -26,7 +26,7 @@ const claims = fc.record({
 });
 
 describe("the name of a claim's bucket", () => {
-  it("is its prefix, cut to 26 characters, and the claim's UID [OBC-052]", () => {
+  it("is its prefix, cut to 26 characters, and the claim's UID [OBC-052]", async () => {
     assert.equal(generatedBucketName("photos", uid), `photos-${uid}`);
     assert.equal(
       generatedBucketName("abcdefghijklmnopqrstuvwxyz0123", uid),
@@ -34,7 +34,7 @@ describe("the name of a claim's bucket", () => {
     );
     const form = /^.{1,26}-[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/;
     const prefixes = fc.stringMatching(/^[a-z0-9]([a-z0-9.-]{0,60}[a-z0-9])?$/);
-    fc.assert(
+    await fc.assert(
       fc.property(
         prefixes.filter((prefix) => bucketPrefixProblem(prefix) === undefined),
         (prefix) => {
@@ -54,7 +54,7 @@ describe("the name of a claim's bucket", () => {
     }
   });
 
-  it("combines namespace, name and a hash of both to avoid collisions [OBC-054]", () => {
+  it("combines namespace, name and a hash of both to avoid collisions [OBC-054]", async () => {
     const [first, second] = alike.map(namedBucketName);
     // printf 'a-b/c' | sha256sum
     assert.equal(first, "a-b-c-4e84717d");
@@ -63,7 +63,7 @@ describe("the name of a claim's bucket", () => {
     const [one, other] = [`${long}1`, `${long}2`].map((name) => namedBucketName({ namespace: "shop", name }));
     assert.match(one ?? "", /^shop-a{49}-[0-9a-f]{8}$/);
     assert.notEqual(one, other);
-    fc.assert(
+    await fc.assert(
       fc.property(claims, (claim) => {
         assert.equal(bucketNameProblem(namedBucketName(claim)), undefined);
       }),
@@ -127,11 +127,11 @@ describe("the name of a claim's ObjectBucket", () => {
 });
 
 describe("the name of a claim's account", () => {
-  it("holds namespace, name and UID, for a short name and a long one [OBC-057]", () => {
+  it("holds namespace, name and UID, for a short name and a long one [OBC-057]", async () => {
     assert.equal(accountNameOf({ namespace: "shop", name: "photos", uid }), `obc-shop-photos-${uid}`);
     assert.equal(accountNameOf({ namespace: "shop", name: "my.photos", uid }), `obc-shop-my-photos-${uid}`);
     assert.equal(accountNameOf({ namespace: "shop", name: long, uid }), `obc-shop-${"a".repeat(17)}-${uid}`);
-    fc.assert(
+    await fc.assert(
       fc.property(claims, (claim) => {
         const name = accountNameOf({ ...claim, uid });
         assert.match(name, /^obc-[a-z0-9-]+$/);
@@ -142,11 +142,11 @@ describe("the name of a claim's account", () => {
 });
 
 describe("the label with a claim's provisioner", () => {
-  it("has dashes for slashes, 63 characters at most, and a letter or digit at its ends [OBC-058]", () => {
+  it("has dashes for slashes, 63 characters at most, and a letter or digit at its ends [OBC-058]", async () => {
     assert.equal(labelValue("cosi.objectbucket.io/store"), "cosi.objectbucket.io-store");
     assert.equal(labelValue("rook-ceph.ceph.rook.io/bucket"), "rook-ceph.ceph.rook.io-bucket");
     assert.equal(labelValue(`${"a".repeat(62)}/b`), "a".repeat(62));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.stringMatching(/^[a-z0-9.-]{1,100}\/[A-Za-z0-9_.-]{1,63}$/), (provisioner) => {
         const value = labelValue(provisioner);
         assert.match(value, /^([A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?)?$/);

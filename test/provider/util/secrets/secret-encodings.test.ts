@@ -55,9 +55,9 @@ describe("the encodings of a secret", () => {
     "XML with numbers in hex": (char) => `&#x${(char.codePointAt(0) ?? 0).toString(16)};`,
   };
   for (const [name, encode] of Object.entries(encodings)) {
-    it(`are masked in ${name}, whichever of its characters are encoded [GRPC-084]`, () => {
+    it(`are masked in ${name}, whichever of its characters are encoded [GRPC-084]`, async () => {
       const part = fc.tuple(fc.constantFrom(...Array.from("abXY09+/=#?~*()!'\"<>:@,;. ")), fc.boolean());
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(part, { minLength: 8, maxLength: 40 }), (parts) => {
           const mask = new SecretMask();
           mask.remember(parts.map(([char]) => char).join(""));

@@ -50,8 +50,8 @@ describe("SecretMask", () => {
     assert.equal(mask.apply("-----BEGIN KEY----- short"), "-----BEGIN KEY----- short");
   });
 
-  it("masks arbitrary strings", () => {
-    fc.assert(
+  it("masks arbitrary strings", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.string({ unit: "binary", minLength: 4 }), { minLength: 1, maxLength: 4 }),
         fc.string(),

@@ -32,7 +32,7 @@ export class RawDriver {
       session.on("error", () => undefined);
       session.on("close", () => this.#sessions.delete(session));
     });
-    this.#server.on("stream", (stream, headers) => {
+    this.#server.on("stream", (stream: http2.ServerHttp2Stream, headers) => {
       this.#serve(stream, headers[":path"] ?? "");
     });
   }

@@ -6,6 +6,7 @@ import { leaveDataCommand, printedMove } from "../../leave-data";
 import { bucket as application, minioServer, type Server } from "../../recovery/advice/servers";
 import type { ControllerEnvironment } from "./environment";
 import { endPendingDeletion, pendingDeletion, type Team, type TeamProgram } from "./team";
+import { samples } from "../../samples";
 
 /** The team has no Role in `other-team`, and the classes named `typo` do not exist. */
 const edits = [
@@ -55,7 +56,7 @@ export function generateTeamSequence(seed: number): TeamSequence {
     usesAlias: fc.boolean(),
     rounds: fc.array(round, { minLength: 4, maxLength: 4 }),
   });
-  return fc.sample(fc.noBias(sequence), { seed, numRuns: 1 })[0] ?? assert.fail();
+  return samples(sequence, seed, 1)[0] ?? assert.fail();
 }
 
 /** Runs one sequence on MinIO, and checks the cluster and the store after each update. */

@@ -10,6 +10,7 @@ import type { Declaration } from "../executors/executor";
 import { appDatabase, DatabaseStack } from "./database-stack";
 import { checkRights, connected, createObjects, hasSessionRole, lendersOf, rightsOf } from "./login-rights";
 import type { Login, Mode, Objects } from "./login-rights";
+import { samples } from "../../samples";
 
 const accessModes = { connect: "connect", readonly: "ro", readwrite: "rw", admin: "admin" } as const;
 
@@ -36,7 +37,7 @@ export type RotationSequence = typeof rotationSequences extends fc.Arbitrary<inf
 
 export function sampleRotationSequences(seed: number, defaultCount: number): RotationSequence[] {
   const numRuns = Number(process.env["PULUMI_COSI_TEST_DATABASE_SEQUENCES"] ?? defaultCount);
-  return fc.sample(fc.noBias(rotationSequences), { seed, numRuns });
+  return samples(rotationSequences, seed, numRuns);
 }
 
 /** Declares one test for each sequence. */

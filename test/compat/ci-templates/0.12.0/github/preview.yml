@@ -46,7 +46,7 @@ jobs:
           fi
       - uses: actions/setup-node@v5
         with:
-          node-version: 22
+          node-version: 26
           cache: npm
       - uses: pulumi/actions@v7
         with: { pulumi-version: 3.278.0 }

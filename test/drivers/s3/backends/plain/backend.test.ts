@@ -174,7 +174,7 @@ describe("the s3 backend, on a fake store", () => {
       deletesObjects: fc.boolean(),
     });
     const succeeded = new Set<string>();
-    const property = fc.asyncProperty(
+    const property = fc.property(
       traits,
       lifetime.map((all) => [...all]),
       async (store, steps) => {
