@@ -1,5 +1,6 @@
 import * as http from "node:http";
 import type * as https from "node:https";
+import { isIP } from "node:net";
 import { checkServerIdentity } from "node:tls";
 import { errorText } from "../util/error-text";
 import { sizeLimits } from "../util/size-limits";
@@ -134,7 +135,6 @@ export class ApiConnections {
             cluster: {
               server,
               ...optional("certificate-authority-data", authority),
-              ...optional("tls-server-name", textOf(cluster, "tls-server-name")),
               // As in client-go, the proxy resolves the server's name. The library needs socks5h for that.
               ...optional("proxy-url", proxy?.replace(/^socks5:/i, "socks5h:")),
               // The library requires this flag for plain HTTP.
@@ -236,9 +236,10 @@ function haveSameCredentials(one: ApiConnection, other: ApiConnection): boolean 
   );
 }
 
-/** Behind a SOCKS proxy, Node does not know which host name to verify. */
+/** Behind a SOCKS proxy, Node does not know which host name to verify. It refuses to send an IP address as a name. */
 function setServerName({ options }: AgentWithOptions, name: string | undefined): void {
   if (options === undefined || name === undefined) return;
+  options.servername = isIP(name) === 0 ? name : "";
   options.checkServerIdentity ??= (_host, certificate) => checkServerIdentity(name, certificate);
 }
 

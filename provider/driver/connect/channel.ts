@@ -1,5 +1,6 @@
 import * as grpc from "@grpc/grpc-js";
 import { isLoopback, type Endpoint } from "./endpoint";
+import { serverIdentity } from "./server-identity";
 import type { ClientTls } from "./tls-settings";
 
 const maximumReplyBytes = 4 * 1024 * 1024;
@@ -49,7 +50,9 @@ export class Channel {
       // GRPC-090: never use an HTTP proxy. A socket has no host name of its own.
       "grpc.enable_http_proxy": 0,
       "grpc.default_authority": endpoint.kind === "socket" ? "localhost" : endpoint.host,
-      ...(tls?.serverName === undefined ? {} : { "grpc.ssl_target_name_override": tls.serverName }),
+      ...(tls === undefined || endpoint.kind === "socket"
+        ? {}
+        : { "grpc.ssl_target_name_override": serverIdentity(endpoint, tls).servername }),
       "grpc.service_config_disable_resolution": 1,
       "grpc.enable_retries": 0,
       "grpc.primary_user_agent": "pulumi-cosi",
@@ -125,6 +128,9 @@ function credentialsFor(endpoint: Endpoint, tls: ClientTls | undefined): grpc.Ch
     if (isLoopback(endpoint)) return grpc.credentials.createInsecure();
     throw new Error(`${endpoint.address} requires tls`);
   }
-  // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
-  return grpc.credentials.createFromSecureContext(tls.context, { rejectUnauthorized: true });
+  return grpc.credentials.createFromSecureContext(tls.context, {
+    // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
+    rejectUnauthorized: true,
+    checkServerIdentity: serverIdentity(endpoint, tls).checkServerIdentity,
+  });
 }

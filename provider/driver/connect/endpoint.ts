@@ -114,6 +114,11 @@ function invalidEndpoint(address: string, rule: string, rules: EndpointRules): E
   );
 }
 
+/** The host, without the brackets of an IPv6 address. */
+export function bareHost({ host }: NetworkEndpoint): string {
+  return host.replace(/^\[|\]$/g, "");
+}
+
 /** True for a loopback address or `localhost` (RFC 6761). */
 export function isLoopback({ host }: NetworkEndpoint): boolean {
   return (

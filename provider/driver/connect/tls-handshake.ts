@@ -1,9 +1,9 @@
-import * as net from "node:net";
 import * as nodeTls from "node:tls";
 import { status } from "@grpc/grpc-js";
 import type { ConnectWait } from "./connect-wait";
 import { ConnectFailure } from "./connect-failure";
-import type { NetworkEndpoint } from "./endpoint";
+import { bareHost, type NetworkEndpoint } from "./endpoint";
+import { serverIdentity } from "./server-identity";
 import type { ClientTls } from "./tls-settings";
 
 /**
@@ -61,16 +61,14 @@ function handshake(
   milliseconds: number,
 ): Promise<Fault | undefined> {
   return new Promise((resolve) => {
-    const host = bare(endpoint.host);
-    const servername = tls.serverName ?? (net.isIP(host) === 0 ? host : undefined);
     const socket = nodeTls.connect({
-      host,
+      host: bareHost(endpoint),
       port: endpoint.port,
       secureContext: tls.context,
       ALPNProtocols: ["h2"],
       // Explicit, so that NODE_TLS_REJECT_UNAUTHORIZED cannot disable verification.
       rejectUnauthorized: true,
-      ...(servername === undefined ? {} : { servername }),
+      ...serverIdentity(endpoint, tls),
     });
     const finish = (fault?: Fault): void => {
       clearTimeout(deadline);
@@ -98,10 +96,6 @@ function handshake(
       finish(Object.assign(new Error(`the connection was closed${when}`), { code: "ECONNRESET" }));
     });
   });
-}
-
-function bare(host: string): string {
-  return host.replace(/^\[|\]$/g, "");
 }
 
 const transientCodes = new Set([

@@ -116,13 +116,17 @@ describe("the connections to an API server", () => {
     }
   });
 
-  for (const through of ["no proxy", "a SOCKS proxy"]) {
-    it(`are rejected on a certificate name mismatch, through ${through}`, async () => {
-      const proxy = await new SocksProxy().start();
+  for (const through of ["no proxy", "an HTTP proxy", "a SOCKS proxy"]) {
+    it(`are verified against tls-server-name, as a name or an IP address, through ${through}`, async () => {
+      server = new EchoServer(["api.example.com", "192.0.2.1"]);
+      const proxy = await (through === "an HTTP proxy" ? TunnelProxy.start() : new SocksProxy().start());
       const way: Record<string, string> = through === "no proxy" ? {} : { "proxy-url": proxy.url };
+      const sendTo = async (name: string) =>
+        (await server.open({ ...way, "tls-server-name": name })).send(get);
       try {
-        const transport = await server.open({ ...way, "tls-server-name": "api.example.com" });
-        await assert.rejects(transport.send(get), /ERR_TLS_CERT_ALTNAME_INVALID/);
+        for (const name of ["api.example.com", "192.0.2.1"]) assert.ok(await sendTo(name));
+        for (const name of ["other.example.com", "127.0.0.1"])
+          await assert.rejects(sendTo(name), /ERR_TLS_CERT_ALTNAME_INVALID/);
       } finally {
         proxy.stop();
       }

@@ -104,6 +104,17 @@ describe("a driver on the network", () => {
     assert.equal(driver.calls.at(-1)?.authority, "127.0.0.1");
   });
 
+  it("must have the IP address of its endpoint or serverName in its certificate", async () => {
+    await serve(authority.issue(["localhost", "ip-address.invalid", "192.0.2.1"]));
+    const ca = authority.cert;
+    const byEndpoint = await rejection({ ca }, { endpoint: proxy.endpoint("127.0.0.1") });
+    assertCode(byEndpoint.message, "DriverTlsFailed", "IP: 127.0.0.1");
+    const byName = await rejection({ ca, serverName: "192.0.2.2" });
+    assertCode(byName.message, "DriverTlsFailed", "IP: 192.0.2.2");
+    await create(connect({ ca, serverName: "192.0.2.1" }));
+    assert.equal(driver.bodies("DriverCreateBucket").length, 1);
+  });
+
   it("with an untrusted CA fails immediately and gets no request [GRPC-085]", async () => {
     await serve();
     for (const tls of [
