@@ -38,6 +38,7 @@ function projectFiles(name: string, { program, description }: Project): Readonly
       compilerOptions: {
         target: "es2022",
         module: "nodenext",
+        rootDir: ".",
         types: ["node"],
         strict: true,
         exactOptionalPropertyTypes: true,
