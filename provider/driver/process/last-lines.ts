@@ -6,17 +6,18 @@ export const linesCommand = "lines";
 
 /** Keeps the tail of a stream in bounded memory. */
 export class LastLines {
-  #kept = Buffer.alloc(0);
+  /** One character for each byte. Strings make V8 collect garbage early, whereas buffers alone pile up to 64 MB. */
+  #kept = "";
   #cut = false;
 
   add(chunk: Buffer): void {
     this.#cut ||= this.#kept.length + chunk.length > keptBytes;
-    this.#kept = Buffer.concat([this.#kept, chunk.subarray(-keptBytes)]).subarray(-keptBytes);
+    this.#kept = (this.#kept + chunk.toString("latin1")).slice(-keptBytes);
   }
 
   /** Returns up to 20 lines. A truncated first line is dropped, because a partial secret cannot be masked. */
   get(): string[] {
-    const lines = this.#kept.toString().split("\n");
+    const lines = Buffer.from(this.#kept, "latin1").toString().split("\n");
     return lines
       .slice(this.#cut ? 1 : 0)
       .filter((line) => line.trim() !== "")

@@ -97,6 +97,9 @@ describe("the output of a driver", () => {
     lines.add(Buffer.from("ee\n"));
     assert.deepEqual(lines.get(), ["one", "two", "three"]);
 
+    for (const byte of Buffer.from("größe\n")) lines.add(Buffer.of(byte));
+    assert.equal(lines.get().at(-1), "größe");
+
     for (let n = 0; n < 30; n += 1) lines.add(Buffer.from(`line ${n}\n`));
     assert.equal(lines.get().length, 20);
     assert.equal(lines.get().at(-1), "line 29");
