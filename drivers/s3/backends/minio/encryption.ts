@@ -1,4 +1,4 @@
-import { argon2, createCipheriv, createDecipheriv, pbkdf2, randomBytes } from "node:crypto";
+import { argon2Sync, createCipheriv, createDecipheriv, pbkdf2, randomBytes } from "node:crypto";
 import { promisify } from "node:util";
 
 /** The method that uses PBKDF2 and AES-256-GCM. The others use Argon2id, which is slow by design. */
@@ -7,6 +7,7 @@ const ROUNDS = 8192;
 const LAST_FRAGMENT = 0x80;
 /** The method that uses Argon2id and ChaCha20-Poly1305. MinIO selects it on processors without AES instructions. */
 const CHACHA_METHOD = 1;
+/** Each derivation takes 64 MiB. It runs synchronously, because several at once would exceed the driver's memory. */
 const ARGON2 = { passes: 1, memory: 65_536, parallelism: 4, tagLength: 32 };
 const FRAGMENT_BYTES = 16_384;
 const TAG_BYTES = 16;
@@ -56,7 +57,7 @@ export async function decryptBody(password: string, body: Buffer): Promise<strin
   const key =
     method === METHOD
       ? await promisify(pbkdf2)(password, salt, ROUNDS, 32, "sha256")
-      : await promisify(argon2)("argon2id", { message: password, nonce: salt, ...ARGON2 });
+      : argon2Sync("argon2id", { message: password, nonce: salt, ...ARGON2 });
   // Both ciphers have the same interface.
   const algorithm = (method === CHACHA_METHOD ? "chacha20-poly1305" : "aes-256-gcm") as "aes-256-gcm";
   const iv = (counter: number) => {
