@@ -4,8 +4,9 @@ import type { KubernetesClient } from "../kubernetes/client";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
-import { decideRevoke, type Holders, type RevokeFacts } from "./decision";
+import { decideRevoke, type Holders, type RevokeCause, type RevokeFacts } from "./decision";
 import {
+  countHolders,
   dependsOnDefaultRestart,
   expectedToMove,
   holdersAfterRevert,
@@ -28,6 +29,7 @@ import { isRecordedAsRevoked } from "./revoked-keys";
 import { isRunning, listSecretUsers, type SecretUser } from "./secret-users";
 import {
   limitsOf,
+  outlastsRollout,
   restartModeOf,
   secretsOf,
   situationFacts,
@@ -81,12 +83,14 @@ export async function gatherRevokeFacts(
   observed: Observations = {},
 ): Promise<GatheredFacts> {
   const { method, account, key, successor, startedAt } = old;
-  const waited = Date.now() - startedAt;
-  const limits = limitsOf((successor ?? account).rotation, waited, process.env[waitVariable]);
-  const situation = { ...situationOf(ctx, old, observed), waitedMs: limits.mayWait ? waited : undefined };
+  const now = Date.now();
+  const waited = now - startedAt;
+  const situation = situationOf(ctx, old, observed);
+  const known = situationFacts(situation, now);
+  const limits = () => limitsOfKey(ctx, old, known.cause, now);
   const [secret, ...outgoing] = secretsOf(situation);
   const restartMode = restartModeOf(situation.declaredSecret);
-  const facts = { ...observed, ...situationFacts(situation, Date.now()), ...limits, secret, restartMode };
+  const facts = { ...observed, ...known, ...limits(), secret, restartMode };
   const revoked = { isGone: true, wasRevoked: true };
   if (isRecordedAsRevoked(ctx, old)) return { ...facts, ...revoked };
   // A `create` always lists the Pods, because its warning names their workloads.
@@ -103,18 +107,41 @@ export async function gatherRevokeFacts(
       secrets.push(...(await listUsersOfDeletedSecrets(client, secret, secrets)));
     const usage = usageOfKey(situation, secrets, startedAt);
     const overwrittenAt = overwriteTime(situation, live, startedAt);
+    ctx.restarts.progressOf(account.record).note(`key ${key.name}`, countHolders(usage));
+    const { mayWait } = limits();
+    const timed = { ...withSecretNotes(situation, live), waitedMs: mayWait ? waited : undefined };
     return {
+      mayWait,
       secret: current.secret,
       secrets: secrets.map((one) => one.secret),
       deniedSecrets: denied,
       onFormerSecret: secrets.flatMap(({ role, pods }) => (role === "current" ? [] : pods)),
       overwrittenAt,
-      holders: holdersOf(withSecretNotes(situation, live), usage, Date.now()),
+      holders: holdersOf(timed, usage, Date.now()),
       expectedToMove: expectedToMove(situation, usage),
       dependsOnDefaultRestart: dependsOnDefaultRestart(situation, usage),
       mayCatchUp: mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0)),
     };
   });
+}
+
+function limitsOfKey(
+  ctx: RunContext,
+  { account, successor, startedAt }: OldKey,
+  cause: RevokeCause,
+  now: number,
+) {
+  const { rotation } = successor ?? account;
+  const since = outlastsRollout({ cause, whenInUse: rotation?.whenInUse })
+    ? lastProgress(ctx, account.record, startedAt)
+    : startedAt;
+  return limitsOf(rotation, now - since, process.env[waitVariable]);
+}
+
+/** The time from which a limit counts if progress prolongs it. @param access The record of the access. */
+export function lastProgress(ctx: RunContext, access: object, startedAt: number): number {
+  if (ctx.accesses.oldKeys.hasNewTrigger) return startedAt;
+  return Math.max(startedAt, ctx.restarts.progressOf(access).advancedAt);
 }
 
 /** False if the key stays valid whatever its Pods do. Another provider may delete an adopted key once it is released. */

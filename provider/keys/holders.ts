@@ -57,6 +57,11 @@ export function holdersOf(
   };
 }
 
+/** The number of Pods that hold the key or use its bucket, whatever moves them. */
+export function countHolders(usage: readonly SecretUsage[]): number {
+  return usage.flatMap(({ period, pods }) => pods.filter((pod) => mayHold(pod, period))).length;
+}
+
 /**
  * The Pods that hold a reverted key. The revert has updated the workloads by now, so no further rollout will follow.
  * Keyless Pods count too, because the revert may delete the bucket whose name they have read.

@@ -28,9 +28,15 @@ export async function deletingEntry(
   const removeAndRestart = async () => {
     ctx.restarts.deleted.add(record);
     await remove();
-    const adopted = own && account.record.key(own.name).validity === "adopted";
+    const validity = own && (account.record.key(own.name).validity ?? "valid");
+    const adopted = validity === "adopted";
     const scope = own && restartScopeOf(situationOf(ctx, { ...call, key: own }, { adopted }));
-    await completeRestart(ctx, record, { name: entry.name, scope, startedAt });
+    await completeRestart(ctx, record, {
+      name: entry.name,
+      scope,
+      startedAt,
+      keepsKey: validity === "valid",
+    });
   };
   try {
     await reportingOldKeys(account.record, removeAndRestart, entry).finally(() => {

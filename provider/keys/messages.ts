@@ -8,7 +8,7 @@ import { errorDetail, withCode, type ErrorCode, repeat, step, type Message } fro
 import { staysForPods, type Holders, type RevokeDecision } from "./decision";
 import type { GatheredFacts } from "./facts";
 import { workloadName } from "./restart";
-import { isRunning, type SecretUser } from "./secret-users";
+import { isInRollout, isRunning, type SecretUser } from "./secret-users";
 import { waitVariable } from "./situation";
 import type { WaitingKey } from "./waiting-key";
 
@@ -60,7 +60,8 @@ function nameList(names: readonly string[]): string {
 
 /** The one error for everything that the deletes of old keys have noted. Its code is that of the most serious kind. */
 export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCode, Message] {
-  const texts: Record<DeferredFailure["code"], (names: string) => Message> = {
+  const kindOf = ({ code, isRollingOut }: DeferredFailure) => (isRollingOut === true ? "rollingOut" : code);
+  const texts: Record<ReturnType<typeof kindOf>, (names: string) => Message> = {
     KeyStillValid: (names) =>
       `The driver reported a revoke, but the old keys of these accounts still work: ${names}. Delete those accounts ` +
       "in the store, because no later update tracks them.",
@@ -68,19 +69,23 @@ export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCod
       `These workloads were not restarted, and their old key is revoked: ${names}.`,
       step("Restart them to give them the new key.", { do: "restartWorkloads" }),
     ],
+    rollingOut: (names) => [
+      `The rollout of these workloads has not finished, and their remaining old Pods have a revoked key: ${names}.`,
+      step("Let the rollout finish, or fix it.", { do: "fixWorkloads" }),
+    ],
     WorkloadUnavailable: (names) => [
       `These workloads did not become available after their restart: ${names}.`,
-      step("Fix them.", { do: "fixWorkloads" }),
+      step("Fix them, or let their rollout finish.", { do: "fixWorkloads" }),
     ],
   };
-  const codes = (Object.keys(texts) as DeferredFailure["code"][]).filter((code) =>
-    failures.some((failure) => failure.code === code),
-  );
-  const sentences = codes.map((code) =>
-    texts[code](nameList(failures.flatMap((failure) => (failure.code === code ? failure.subjects : [])))),
+  const groups = Object.entries(texts)
+    .map(([kind, text]) => ({ text, found: failures.filter((failure) => kindOf(failure) === kind) }))
+    .filter(({ found }) => found.length > 0);
+  const sentences = groups.map(({ text, found }) =>
+    text(nameList(found.flatMap(({ subjects }) => subjects))),
   );
   const end = repeat("Then run `pulumi up` again to finish the update, which fails for this only once.");
-  return [codes[0] ?? "OldKeyInUse", [sentences, end]];
+  return [groups[0]?.found[0]?.code ?? "OldKeyInUse", [sentences, end]];
 }
 
 /** The progress line of a wait. Terminals cut a long line, so it starts with the workloads. */
@@ -222,8 +227,15 @@ export function stillInUse(facts: GatheredFacts): Message {
   return [
     `because these workloads still use it: ${workloadsOf(facts, "staying")}.`,
     formerSecretAdvice(facts),
-    step("Restart them or let them finish, then run `pulumi up` again.", { do: "restartWorkloads" }),
+    areRollingOut(facts)
+      ? step("Let their rollout finish, or fix it, then run `pulumi up` again.", { do: "fixWorkloads" })
+      : step("Restart them or let them finish, then run `pulumi up` again.", { do: "restartWorkloads" }),
   ];
+}
+
+/** True if every holder is in a rollout, which another restart would only begin again. */
+function areRollingOut({ holders }: GatheredFacts): boolean {
+  return typeof holders === "object" && [...holders.leaving, ...holders.staying].every(isInRollout);
 }
 
 /**
@@ -280,7 +292,9 @@ export function warnOfHolders(ctx: RunContext, access: string, facts: GatheredFa
         ? "They have no access until they restart with another key."
         : [
             formerSecretAdvice(facts),
-            `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`,
+            areRollingOut(facts)
+              ? "Those Pods have no access until their rollout replaces them."
+              : `Restart them, unless they reload the Secret.${preventionAdvice(facts)}`,
           ];
     const text = [
       `These workloads started with the old key, which is revoked now: ${workloadsOf(facts)}.`,

@@ -11,11 +11,11 @@ import { replicasOf, rollingKinds } from "../kubernetes/workloads";
 import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError, step, withCode } from "../util/errors";
+import { lastProgress } from "./facts";
 import { lastPodCount, pauseUntilPoll } from "./pod-list";
 import {
   isRestartedFor,
   restartOldPods,
-  warnOfBlocked,
   workloadName,
   type SecretChange,
   type SecretReference,
@@ -43,6 +43,10 @@ export interface PendingRestart extends SecretChange {
 const cautiousScope: RestartScope = { avoidsDowntime: true, includesKeyless: false };
 
 export interface RestartWait {
+  /** The record of the access, whose waits share their progress. */
+  readonly access: object;
+  /** The old key stays valid, so Pods that still have it are not awaited beyond the fixed limit. */
+  readonly keepsKey?: boolean;
   readonly rotation: RotationSchedule | undefined;
   readonly startedAt: number;
 }
@@ -137,8 +141,8 @@ export async function completeRestart(
   {
     name,
     scope = cautiousScope,
-    startedAt,
-  }: { name: string; scope: RestartScope | undefined; startedAt: number },
+    ...times
+  }: { name: string; scope: RestartScope | undefined } & Pick<RestartWait, "startedAt" | "keepsKey">,
 ): Promise<void> {
   const { current, secret } = record;
   if (current === undefined || secret === undefined) return;
@@ -146,7 +150,7 @@ export async function completeRestart(
   try {
     const restart = await pendingRestartOf(ctx, record, { precedesWorkloads: false, scope });
     if (restart === undefined) return;
-    const wait = { rotation: current.rotation, startedAt };
+    const wait = { access: record, rotation: current.rotation, ...times };
     if (restart.byDefault === undefined) await awaitRestart(ctx, restart, wait);
     else {
       const subjects = await watchRestart(ctx, restart, wait);
@@ -179,46 +183,63 @@ export async function awaitRestart(
   throw new RejectedError("WorkloadUnavailable", [
     `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}.`,
     step("Fix the workload, then run `pulumi up` again.", { do: "fixWorkloads" }),
-    `If its rollout is only slow, raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
+    `If its Pods only start slowly, raise rotation.waitSeconds. To continue without it, run \`pulumi up\` with ${waitVariable}=0.`,
   ]);
 }
 
 /**
  * @returns The workloads that are not available at the time limit. If the program has not asked for the restart, a workload
- * whose old Pods are still running only gets a warning, like one that cannot be restarted.
+ * whose old Pods are still running only gets a warning. The limit counts from the last progress, unless the wait is only for
+ * such workloads, and their key stays valid.
  */
 async function watchRestart(ctx: RunContext, restart: PendingRestart, wait?: RestartWait): Promise<string[]> {
   const start = Date.now();
   const mayWait = (elapsed: number) =>
     wait !== undefined && limitsOf(wait.rotation, elapsed, process.env[waitVariable]).mayWait;
+  const { access = restart, startedAt = start, keepsKey = false } = wait ?? {};
   const progress = new Progress(ctx.log);
   for (let isFirst = true; ; isFirst = false) {
     if (!isFirst) await pauseUntilPoll(lastPodCount(restart.client, restart.secret.namespace));
-    const hasTime = mayWait(Date.now() - (wait?.startedAt ?? start));
+    const now = Date.now();
+    const hasTime = () => mayWait(now - lastProgress(ctx, access, startedAt));
     let unavailable: Unavailable[];
     try {
       const { moving, restartedAt } = await restartOldPods(ctx, restart);
-      unavailable = mayWait(0) ? await unavailableWorkloads(ctx, restart, moving) : [];
+      noteOldPods(ctx, access, moving);
+      unavailable = mayWait(0) ? await unavailableWorkloads(ctx, restart, moving, access) : [];
       if (unavailable.length === 0 && Date.now() >= restartedAt + operatorDelayMs) return [];
     } catch (error) {
-      if (!(hasTime && isOutage(error))) throw error;
+      if (!(hasTime() && isOutage(error))) throw error;
       progress.report(Date.now() - start, `Waiting for the API server (${wholeSeconds(Date.now() - start)})`);
       continue;
     }
     if (unavailable.length === 0) continue;
-    if (!hasTime) {
-      const stuck = unavailable.filter(({ hasOldPods }) => hasOldPods && restart.byDefault !== undefined);
-      warnOfBlocked(
-        ctx,
-        restart.secret,
-        stuck.map(({ name }) => `${name} (its rollout has not finished)`),
-      );
-      return unavailable.filter((one) => !stuck.includes(one)).map(withReplicas);
+    const unfinished = unavailable.filter(({ hasOldPods }) => hasOldPods && restart.byDefault !== undefined);
+    const down = unavailable.filter((one) => !unfinished.includes(one));
+    if (down.length === 0 && keepsKey ? !mayWait(now - startedAt) : !hasTime()) {
+      warnOfUnfinished(ctx, restart, unfinished);
+      return down.map(withReplicas);
     }
     const elapsed = Date.now() - start;
     const workloads = unavailable.map(withReplicas).join(", ");
     progress.report(elapsed, `${workloads}: waiting for the restarted Pods (${wholeSeconds(elapsed)})`);
   }
+}
+
+export function noteOldPods(ctx: RunContext, access: object, moving: readonly SecretUser[]): void {
+  ctx.restarts.progressOf(access).note("old Pods", moving.length);
+}
+
+function warnOfUnfinished(
+  ctx: RunContext,
+  { secret }: PendingRestart,
+  workloads: readonly Unavailable[],
+): void {
+  if (workloads.length === 0) return;
+  const text =
+    `${workloads.map(({ name }) => name).join(", ")}: the rollout has not finished, and the update waits no longer. ` +
+    "Check it with `kubectl rollout status`.";
+  ctx.log.warn("Secret", pathOf(secret), withCode("RestartUnchecked", text));
 }
 
 /** Warns that this run has restarted workloads without waiting for them to become available. */
@@ -253,6 +274,7 @@ async function unavailableWorkloads(
   ctx: RunContext,
   restart: PendingRestart,
   moving: readonly SecretUser[],
+  access: object,
 ): Promise<Unavailable[]> {
   const {
     client,
@@ -277,6 +299,8 @@ async function unavailableWorkloads(
     const workload = describe(kind, object.metadata);
     if (byDefault !== undefined && !isRestartedFor(ctx, restart, workload, object)) continue;
     const hasOldPods = unfinished.includes(workload);
+    // While old Pods remain, only their exit is progress.
+    if (!hasOldPods) ctx.restarts.progressOf(access).note(workload, before - Math.min(rolledOut, before));
     if (expected > 0 && (rolledOut < expected || hasOldPods))
       unavailable.push({ name: workload, replicas: `${rolledOut}/${expected}`, hasOldPods });
   }

@@ -28,12 +28,12 @@ import {
   workloadsOf,
 } from "./messages";
 import { periodOfHiddenKey } from "./periods";
-import { awaitRestart, isOutage, pendingRestartOf } from "./pending-restart";
+import { awaitRestart, isOutage, noteOldPods, pendingRestartOf } from "./pending-restart";
 import { pauseUntilPoll } from "./pod-list";
 import { markLeftBehind } from "./replaced-entries";
 import { isFailedRestart, restartOldPods, workloadName } from "./restart";
 import { recordRevokedKeys } from "./revoked-keys";
-import type { SecretUser } from "./secret-users";
+import { isInRollout, type SecretUser } from "./secret-users";
 import { failsForHolders, listingOf, restartScopeOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
@@ -114,8 +114,11 @@ function noteCutOff(ctx: RunContext, old: OldKey, facts: GatheredFacts): void {
   // These settings ask for a revoke under running Pods.
   if (forced === true || overlap === "cancelled" || facts.isGone === true || typeof holders !== "object")
     return;
-  if (holders.staying.length > 0 && failsForHolders(situationOf(ctx, old)))
-    ctx.accesses.oldKeys.failures.push({ code: "OldKeyInUse", subjects: holders.staying.map(workloadName) });
+  if (!failsForHolders(situationOf(ctx, old))) return;
+  for (const pod of holders.staying) {
+    const isRollingOut = isInRollout(pod);
+    ctx.accesses.oldKeys.failures.push({ code: "OldKeyInUse", subjects: [workloadName(pod)], isRollingOut });
+  }
 }
 
 /** Some drivers report a revoke and do none. Repeating it would not help, so the update fails once, at its end. */
@@ -214,6 +217,8 @@ async function withRestarts(ctx: RunContext, old: OldKey, facts: GatheredFacts):
     });
     if (restart === undefined) return facts;
     const { moving } = await restartOldPods(ctx, restart);
+    // The call decides about its keys one by one, so the Pods of the later keys must count as progress too.
+    noteOldPods(ctx, account.record, moving);
     // At the time limit, a restart that the program has not asked for counts as impossible.
     if (restart.byDefault !== undefined && facts.mayWait !== true) return facts;
     const isMoving = ({ name, terminatesAt }: SecretUser) =>
@@ -239,7 +244,8 @@ async function requireAvailable(ctx: RunContext, old: OldKey) {
   if (method !== "delete" || successor === undefined) return;
   const scope = restartScopeOf(situationOf(ctx, old));
   const restart = await pendingRestartOf(ctx, account.record, { precedesWorkloads: false, scope });
-  if (restart) await awaitRestart(ctx, restart, { rotation: successor.rotation, startedAt });
+  if (restart)
+    await awaitRestart(ctx, restart, { access: account.record, rotation: successor.rotation, startedAt });
 }
 
 /** Revokes a key if the evidence allows it. A caller that cannot keep a valid key must say so with `losesRecord`. */

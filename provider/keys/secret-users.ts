@@ -37,6 +37,11 @@ export function isRunning({ readAt }: SecretUser): boolean {
   return Number.isFinite(readAt);
 }
 
+/** True if the Pod is on its way out, so that its workload needs no further restart. */
+export function isInRollout({ terminatesAt, workload }: SecretUser): boolean {
+  return workload.obstacle === undefined && (workload.isReplacingPod || terminatesAt !== undefined);
+}
+
 interface UsedSecret {
   readonly namespace: string;
   readonly name: string;

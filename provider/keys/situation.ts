@@ -172,6 +172,14 @@ function isMove({ account, replaced }: Situation, successor: Entry): boolean {
   return lacksSome(successor, account) && lacksSome(account, successor);
 }
 
+/**
+ * True if the time limit counts from the last progress of the rollouts, because the key would otherwise end under their
+ * Pods. A key that may have leaked must end in time, and so must a removal. A key that can stay valid loses nothing.
+ */
+export function outlastsRollout(facts: Pick<RevokeFacts, "cause" | "whenInUse">): boolean {
+  return facts.cause !== "removal" && facts.cause !== "trigger" && !staysForPods(facts);
+}
+
 /** The settings that limit a wait for Pods. @param given The value of {@link waitVariable}, which overrides `waitSeconds`. */
 export function limitsOf(rotation: RotationSchedule | undefined, waitedMs: number, given = "") {
   if (!/^\d*$/.test(given)) {

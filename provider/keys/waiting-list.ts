@@ -10,7 +10,7 @@ import { describeUntracked } from "./lineage";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { withCode } from "../util/errors";
 import { pick } from "../util/select";
-import { overlapEnd, type WaitingKey } from "./waiting-key";
+import { isTriggered, overlapEnd, type WaitingKey } from "./waiting-key";
 import { cannotListPods, maybeRevokedSuffix, warnOfValidKey, workloadsOf } from "./messages";
 import { revokeKey, type KeyAccess } from "./revoke";
 import { losesRights } from "./situation";
@@ -97,6 +97,7 @@ export async function inheritWaitingKeys<Key extends WaitingKey>(
   // An access is either in direct mode or in controller mode, so the replaced account has the successor's type of key.
   const account = (replaced?.account ?? successor) as Account<Key>;
   if (replaced !== undefined) ctx.accesses.oldKeys.expectDelete(successor.record, replaced.name);
+  noteTrigger(ctx, account, successor);
   const own = replaced?.adopted === false ? account.credentials?.key : undefined;
   const undeleted = earlierUpdate === undefined ? [] : (account.notes?.unlisted ?? []);
   const holders = new Map<Key, string>();
@@ -161,6 +162,7 @@ async function predict<Key extends WaitingKey>(
   { account, key, isFromNotes = false }: ReplacedKey<Key>,
   successor: Account<Key>,
 ) {
+  noteTrigger(ctx, account, successor);
   const facts = await observe(ctx, account, successor, key);
   const isInOverlap = facts.overlap === "running";
   if (facts.wasRevoked === true) return { facts };
@@ -187,6 +189,10 @@ async function predict<Key extends WaitingKey>(
     ...((isFromNotes || !isInOverlap) && { mayBeRevoked: true }),
   };
   return { listed, facts };
+}
+
+function noteTrigger(ctx: RunContext, old: Account, successor: Account | undefined): void {
+  ctx.accesses.oldKeys.hasNewTrigger ||= isTriggered(old.rotation, successor?.rotation);
 }
 
 function observe(ctx: RunContext, account: Account, successor: Account, key: WaitingKey) {
@@ -240,6 +246,7 @@ export function deleteCall<Key extends WaitingKey>(
   const { current } = account.record;
   const isOwnFailedGrant = current?.name === account.name && current.credentials === undefined;
   const successor = isOwnFailedGrant ? undefined : current;
+  noteTrigger(ctx, account, successor);
   const isDeclared = step.removal === "deleteFirst" || step.removal === "superseded";
   const isForced = step.isForced && current === undefined;
   return { method: "delete", account, successor, isDeclared, isForced, startedAt: Date.now() };

@@ -5,11 +5,15 @@ export interface DeferredFailure {
   readonly code: Extract<ErrorCode, "KeyStillValid" | "OldKeyInUse" | "WorkloadUnavailable">;
   /** The accounts or the workloads that the error names. */
   readonly subjects: readonly string[];
+  /** A rollout is replacing the Pods of those workloads, so another restart would not help. */
+  readonly isRollingOut?: boolean;
 }
 
 /** The deletes of replaced accesses in this run. Each access is given as its record, and each state entry by its name. */
 export class OldKeys {
   readonly failures: DeferredFailure[] = [];
+  /** A `trigger` has changed. A slow rollout could then delay the delete of a leaked key, so no wait is prolonged. */
+  hasNewTrigger = false;
   /** The IDs of the revoked keys that were recorded on the Secrets which this run has deleted. */
   readonly revoked = new Set<string>();
   /** True for an entry whose delete has ended. */

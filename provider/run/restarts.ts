@@ -1,3 +1,5 @@
+import { RolloutProgress } from "./rollout-progress";
+
 /** The restarts of one workload in this run. */
 export interface RestartAttempts {
   /** The values that were written to its Pod template. */
@@ -18,4 +20,12 @@ export class Restarts {
   readonly reported = new Set<string>();
   /** The records of the accesses of which Pulumi has deleted an entry. */
   readonly deleted = new WeakSet<object>();
+  readonly #progress = new WeakMap<object, RolloutProgress>();
+
+  /** All waits for the workloads of an access share it. @param access The record of the access. */
+  progressOf(access: object): RolloutProgress {
+    const progress = this.#progress.get(access) ?? new RolloutProgress();
+    this.#progress.set(access, progress);
+    return progress;
+  }
 }

@@ -128,7 +128,7 @@ export async function continueRestart(
   const mayWait = method !== "create" && !hasDependents && !hasOldKey;
   const byDefault = mode === "byDefault" ? defaultScopeOf(written, access) : undefined;
   const restart = await readPendingRestart(client, content, { precedesWorkloads: !mayWait, byDefault });
-  const wait = { rotation: access?.current?.rotation, startedAt: Date.now() };
+  const wait = { access: access ?? content, rotation: access?.current?.rotation, startedAt: Date.now() };
   try {
     if (restart !== undefined) await awaitRestart(ctx, restart, mayWait ? wait : undefined);
   } catch (error) {
@@ -171,5 +171,5 @@ async function laterSteps(ctx: RunContext, content: Content, method: "create" | 
 
 /** Reports an unfinished restart as drift, so that the next update continues it even if the program is unchanged. */
 export function restartDrift(secret: KubernetesObject): string[] {
-  return isMarked(secret) ? ["its workloads are not restarted yet"] : [];
+  return isMarked(secret) ? ["the restart of its workloads has not finished"] : [];
 }

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Holders, RevokeFacts } from "../../../provider/keys/decision";
 import {
+  countHolders,
   dependsOnDefaultRestart,
   expectedToMove,
   holdersAfterRevert,
@@ -709,5 +710,12 @@ describe("the Pods of a component that does not set restartWorkloads [DATA-015]"
       ],
       [true, false, false],
     );
+  });
+});
+
+describe("the number of holders", () => {
+  it("includes a terminating Pod, and not a Pod with the new key", () => {
+    const pods = [pod(), pod(terminating), pod(startedAt(writtenAt + 1000))];
+    assert.equal(countHolders([usageOf(deleting, pods, writtenAt)]), 2);
   });
 });

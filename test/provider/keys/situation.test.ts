@@ -5,6 +5,7 @@ import {
   failsForHolders,
   fateOfBuckets,
   limitsOf,
+  outlastsRollout,
   restartScopeOf,
   secretsOf,
   situationFacts,
@@ -283,4 +284,21 @@ describe("the other facts of a revoke [DATA-015]", () => {
     assert.equal(fateOfBuckets(replacedBy({})), "kept");
     assert.equal(fateOfBuckets(replacedBy({ buckets: ["videos", "photos"] })), "replaced");
   });
+});
+
+describe("the start of the time limit [DATA-015]", () => {
+  const rows: [Parameters<typeof outlastsRollout>[0], fromProgress: boolean][] = [
+    [{ cause: "narrowing" }, true],
+    [{ cause: "move", whenInUse: "keep" }, true],
+    [{ cause: "routine", whenInUse: "revoke" }, true],
+    [{ cause: "routine" }, false],
+    [{ cause: "narrowing", whenInUse: "keep" }, false],
+    [{ cause: "trigger" }, false],
+    [{ cause: "removal" }, false],
+  ];
+  for (const [facts, fromProgress] of rows) {
+    it(`is ${fromProgress ? "the last progress" : "fixed"} for ${JSON.stringify(facts)}`, () => {
+      assert.equal(outlastsRollout(facts), fromProgress);
+    });
+  }
 });

@@ -6,40 +6,56 @@ import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
 import { deploymentKind, podKind, secretKind } from "../../../provider/kubernetes/object";
 import { replicaSetKind } from "../../../provider/kubernetes/workloads";
 
-interface Options {
+export interface FakeDeploymentOptions {
   readonly namespace: string;
   readonly name: string;
   /** The Secret in its `envFrom`. */
   readonly secret: string;
   readonly strategy?: object;
+  /** @default 1 */
+  readonly replicas?: number;
+  /** It changes only when the test calls `step`. */
+  readonly isStepped?: boolean;
 }
 
-/** A fake of the controllers and the kubelet of one Deployment with one replica. Its Pod reads the Secret once. */
+interface Pod {
+  readonly name: string;
+  readonly generation: number;
+  readonly variables: Record<string, string>;
+}
+
+/** A fake of the controllers and the kubelet of one Deployment. Each Pod reads the Secret once. */
 export class FakeDeployment {
   /** A new Pod never becomes ready, so the old one stays. With `"down"`, the old one exits anyway. */
   stalls: boolean | "down" = false;
-  /** The variables of the Pod that is running. */
+  /** The variables of the newest Pod. */
   variables: Record<string, string> = {};
+  #pods: Pod[] = [];
+  /** The generation whose rollout has finished. */
   #running = 0;
   #isStopped = false;
   #loop: Promise<void> | undefined;
 
   private constructor(
     private readonly client: KubernetesClient,
-    private readonly options: Options,
+    private readonly options: FakeDeploymentOptions,
   ) {}
 
-  static async start(client: KubernetesClient, options: Options): Promise<FakeDeployment> {
-    const { namespace, name, secret, strategy } = options;
+  static async start(client: KubernetesClient, options: FakeDeploymentOptions): Promise<FakeDeployment> {
+    const { namespace, name, secret, strategy, replicas = 1, isStepped = false } = options;
     const labels = { app: name };
     const containers = [{ name: "app", image: "app", envFrom: [{ secretRef: { name: secret } }] }];
     const template = { metadata: { labels }, spec: { containers, automountServiceAccountToken: false } };
-    const spec = { selector: { matchLabels: labels }, template, strategy };
+    const spec = { selector: { matchLabels: labels }, template, strategy, replicas };
     await client.create(deploymentKind, { metadata: { namespace, name }, spec });
     const deployment = new FakeDeployment(client, options);
-    await deployment.#reconcile();
-    deployment.#loop = deployment.#run();
+    for (let pod = 0; pod < replicas; pod++) await deployment.step();
+    if (!isStepped) deployment.#loop = deployment.#run();
     return deployment;
+  }
+
+  get variablesOfPods(): Record<string, string>[] {
+    return this.#pods.map(({ variables }) => variables);
   }
 
   /** How often its Pod template has changed. */
@@ -65,57 +81,77 @@ export class FakeDeployment {
   async remove(): Promise<void> {
     this.#isStopped = true;
     await this.#loop;
-    await this.#removePod();
+    await this.#removePods(this.#pods);
     await this.client.delete(deploymentKind, this.options);
   }
 
   async #run(): Promise<void> {
     while (!this.#isStopped) {
       await pause(200);
-      await this.#reconcile();
+      await this.step();
     }
   }
 
-  async #reconcile(): Promise<void> {
+  /** Replaces one Pod, if the Pod template has changed. */
+  async step(): Promise<void> {
     const { client, options } = this;
+    const { replicas = 1 } = options;
     const { generation, spec } = await this.#read();
-    if (generation === this.#running) return;
-    if (this.stalls === true) return;
-    if (this.stalls === "down") await this.#removePod();
-    else await this.#startPod(generation, spec);
-    const ready = Number(this.stalls === false);
-    const counts = { replicas: 1, updatedReplicas: 1, readyReplicas: ready, availableReplicas: ready };
+    if (generation === this.#running || this.stalls === true) return;
+    const oldPods = () => this.#pods.filter((pod) => pod.generation < generation);
+    // The Deployment has no revision, so any revision marks a ReplicaSet as outdated.
+    const outdated = { metadata: { annotations: { "deployment.kubernetes.io/revision": "0" } } };
+    for (const pod of oldPods())
+      await client.patch(replicaSetKind, this.#replicaSet(pod.generation), outdated);
+    if (this.stalls === "down") await this.#removePods(oldPods());
+    else if (this.#pods.length - oldPods().length < replicas) await this.#startPod(generation, spec);
+    const replaced = oldPods().slice(0, 1);
+    const ready = this.#pods.length - replaced.length;
+    const updatedReplicas = replicas - (oldPods().length - replaced.length);
+    const counts = { replicas, updatedReplicas, readyReplicas: ready, availableReplicas: ready };
     await client.patchStatus(deploymentKind, options, { ...counts, observedGeneration: generation });
-    if (this.stalls !== false) return;
-    await this.#removePod();
-    this.#running = generation;
+    await this.#removePods(replaced);
+    if (ready === replicas && oldPods().length === 0) this.#running = generation;
   }
 
   async #startPod(generation: number, spec: Spec): Promise<void> {
     const { client, options } = this;
     const { namespace, name: owner, secret } = options;
-    const name = `${owner}-${generation}`;
+    const set = this.#replicaSet(generation);
+    const index = this.#pods.filter((pod) => pod.generation === generation).length;
+    const name = index === 0 ? set.name : `${set.name}-${index}`;
     const ownedBy = (kind: string, of: string) => [{ apiVersion: "apps/v1", kind, name: of, uid: of }];
-    await client.create(replicaSetKind, {
-      metadata: { namespace, name, ownerReferences: ownedBy("Deployment", owner) },
-      spec: { selector: spec.selector, template: spec.template },
-    });
+    if (index === 0) {
+      await client.create(replicaSetKind, {
+        metadata: { ...set, ownerReferences: ownedBy("Deployment", owner) },
+        spec: { selector: spec.selector, template: spec.template },
+      });
+    }
     const live = await client.get(secretKind, { namespace, name: secret });
     this.variables = live === undefined ? {} : decoded(secretFormat, live);
     const { metadata } = spec.template;
     const labels = { ...metadata.labels, "pod-template-hash": String(generation) };
     const pod = await client.create(podKind, {
-      metadata: { ...metadata, namespace, name, labels, ownerReferences: ownedBy("ReplicaSet", name) },
+      metadata: { ...metadata, namespace, name, labels, ownerReferences: ownedBy("ReplicaSet", set.name) },
       spec: spec.template.spec,
     });
     const state = { running: { startedAt: stringAt(pod.metadata, "creationTimestamp") } };
     const container = { name: "app", image: "app", imageID: "", ready: true, restartCount: 0, state };
     await client.patchStatus(podKind, pod.metadata, { phase: "Running", containerStatuses: [container] });
+    this.#pods.push({ name, generation, variables: this.variables });
   }
 
-  async #removePod(): Promise<void> {
-    const reference = { namespace: this.options.namespace, name: `${this.options.name}-${this.#running}` };
-    for (const kind of [podKind, replicaSetKind]) await this.client.delete(kind, reference);
+  async #removePods(pods: readonly Pod[]): Promise<void> {
+    for (const { name, generation } of pods) {
+      await this.client.delete(podKind, { namespace: this.options.namespace, name });
+      this.#pods = this.#pods.filter((pod) => pod.name !== name);
+      if (!this.#pods.some((pod) => pod.generation === generation))
+        await this.client.delete(replicaSetKind, this.#replicaSet(generation));
+    }
+  }
+
+  #replicaSet(generation: number) {
+    return { namespace: this.options.namespace, name: `${this.options.name}-${generation}` };
   }
 
   async #read(): Promise<{ generation: number; spec: Spec }> {

@@ -31,6 +31,8 @@ export interface Ending {
   readonly login: Login;
   readonly at: number;
   readonly holders: readonly Holder[];
+  /** When a Pod with the key last exited, or 0. */
+  readonly lastExitAt: number;
   readonly isInSecret: boolean;
   /** Its account has another secret now. */
   readonly isReissued: boolean;
@@ -51,6 +53,7 @@ export class Timeline {
   /** When each key was last in a Secret. */
   readonly lastPublished = new Map<Login, number>();
   valid: readonly Login[] = [];
+  readonly #lastExits = new Map<Login, number>();
   #published: readonly Login[] = [];
   /** By the UID of their Secret. */
   #logins = new Map<string, Login | undefined>();
@@ -140,6 +143,7 @@ export class Timeline {
         login,
         at,
         holders: this.holders.filter((holder) => holder.login === login),
+        lastExitAt: this.#lastExits.get(login) ?? 0,
         isInSecret: this.#published.includes(login),
         isReissued: valid.map(accountOf).includes(accountOf(login)),
       });
@@ -156,7 +160,13 @@ export class Timeline {
     this.#logins = new Map(secrets);
     this.#published = secrets.flatMap(([, login]) => login ?? []);
     for (const login of this.#published) this.lastPublished.set(login, at);
+    const before = this.holders;
     for (const application of this.applications) application.reconcile();
+    const after = this.holders;
+    const count = (holders: readonly Holder[], key: Login) =>
+      holders.filter(({ login }) => login === key).length;
+    for (const { login } of before)
+      if (count(after, login) < count(before, login)) this.#lastExits.set(login, at);
   }
 
   isPublished(login: Login): boolean {

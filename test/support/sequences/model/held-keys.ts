@@ -6,7 +6,7 @@ import { isForeign } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
 import { knownFaults } from "./known-faults";
 import { mayUse } from "./ownership";
-import { accessAt, bucketIn, type RotationSpec } from "./program";
+import { accessAt, bucketIn, placesOf, type RotationSpec } from "./program";
 import { covers, rightsOf } from "./rights";
 import {
   isConclusive,
@@ -152,7 +152,10 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   if (holders.length === 0) return undefined;
   if (run.command.failsPodLists) return "although its Pods could not be listed";
   const restarts = restartsOf(run, key);
-  const isOverdue = restarts === "byDefault" && at >= startedAt + waitSeconds * 1000;
+  // The limit counts from the last exit of a holder, unless a trigger may have changed.
+  const hasTrigger = placesOf(run.stack.program).some(([, { rotations }]) => rotations > 0);
+  const limitStart = hasTrigger ? startedAt : Math.max(startedAt, key.lastExitAt);
+  const isOverdue = restarts === "byDefault" && at >= limitStart + waitSeconds * 1000;
   const awaited = leaving.filter(({ kind }) => kind === "annotated" || !isOverdue);
   if (awaited.length > 0) return `while ${names(awaited)} could still move`;
   // A key keeps the cause that an earlier program gave it.
