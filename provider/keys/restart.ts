@@ -42,8 +42,13 @@ export interface SecretChange {
  * some operators keep this annotation while they revert any other.
  */
 const restartAnnotation = "kubectl.kubernetes.io/restartedAt";
-/** The fallback if Argo CD or Flux reverts the restart annotation. Both keep a label that is not in Git. */
+/** For a workload that declares the annotation, or whose Argo CD or Flux reverts it. Both keep a label that is not in Git. */
 const restartLabel = "pulumi-cosi/restarted-at";
+const annotationPath = ["spec", "template", "metadata", "annotations", restartAnnotation];
+const labelPath = ["spec", "template", "metadata", "labels", restartLabel];
+
+/** The part of the Pod template that a restart changes. */
+type RestartField = "annotation" | "label";
 
 /** Checks the rights to find and restart any workload of the Secret's namespace. It changes nothing. */
 export async function requireRestartRights(client: KubernetesClient, secret: SecretReference): Promise<void> {
@@ -148,13 +153,13 @@ function needsRestart(pod: SecretUser, change: SecretChange): boolean {
   return hasOldData && (!pod.isKeyless || byDefault.includesKeyless);
 }
 
-function predates(pod: SecretUser, { secret, requestedAt, writtenAt }: SecretChange): boolean {
-  const { createdAt, annotations, labels } = pod;
+function predates(pod: SecretUser, change: SecretChange): boolean {
+  const { secret, writtenAt } = change;
+  const { createdAt, annotations } = pod;
   if (createdAt !== writtenAt) return createdAt < writtenAt;
   // Times have whole seconds, so a Pod that was created in the second of the write may be older or newer than the write.
   // It counts as newer if it has our restart's mark or `podAnnotations`, because the rollout then created it.
-  const restarts = [Date.parse(annotations[restartAnnotation] ?? ""), Number(labels[restartLabel])];
-  return !restarts.some((time) => time >= requestedAt) && !(checksumAnnotation(secret.name) in annotations);
+  return !showsRestart(pod, change) && !(checksumAnnotation(secret.name) in annotations);
 }
 
 /** Restarts the Pod's workload unless a rollout is under way. @returns Why the workload cannot be restarted, if so. */
@@ -173,26 +178,28 @@ async function restartFor(
   const earlier = ctx.restarts.attempts.get(id);
   // This copy of the workload was read before our last restart reached it.
   if (generationOf(object) < (earlier?.generation ?? 0)) return undefined;
-  const annotation = stringAt(object, "spec", "template", "metadata", "annotations", restartAnnotation);
-  const label = stringAt(object, "spec", "template", "metadata", "labels", restartLabel);
+  const live = { annotation: stringAt(object, ...annotationPath), label: stringAt(object, ...labelPath) };
   // If the template has a newer restart than the Pod, a rollout is under way. The status of a `Recreate` Deployment does
   // not show that, because it gets its new revision only after the old Pods have exited.
   if (
-    annotation !== stringAt(pod.annotations, restartAnnotation) ||
-    label !== stringAt(pod.labels, restartLabel)
+    live.annotation !== stringAt(pod.annotations, restartAnnotation) ||
+    live.label !== stringAt(pod.labels, restartLabel)
   )
     return undefined;
-  if (earlier?.label !== undefined && earlier.label !== label) return "the restart was reverted";
+  const [reverted, alsoReverted] = (["annotation", "label"] as const).filter(
+    (field) => earlier?.[field] !== undefined && earlier[field] !== live[field],
+  );
+  if (alsoReverted !== undefined) return "the restart was reverted";
 
   const reason = whyLeftOut(ctx, change, pod, id);
   if (reason !== undefined) return reason;
 
-  const isReverted = earlier !== undefined && earlier.annotation !== annotation;
-  await restartWorkload(ctx, change, { kind, object, id }, { isReverted });
+  await restartWorkload(ctx, change, { kind, object, id }, reverted);
+  const instead = reverted === "label" ? "an annotation" : "a label";
   ctx.log.info(
-    isReverted
-      ? `Restarting ${workloadName(pod)} with a label, because the annotation was reverted.`
-      : `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`,
+    reverted === undefined
+      ? `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`
+      : `Restarting ${workloadName(pod)} with ${instead}, because the ${reverted} was reverted.`,
   );
   return undefined;
 }
@@ -219,23 +226,36 @@ async function restartWorkload(
   ctx: RunContext,
   change: SecretChange,
   { kind, object, id }: { kind: KubernetesKind; object: KubernetesObject; id: string },
-  { isReverted }: { isReverted: boolean },
+  reverted: RestartField | undefined,
 ): Promise<void> {
   const { attempts } = ctx.restarts;
   const earlier = attempts.get(id);
   const at = Date.now();
-  const values = isReverted ? { ...earlier, label: String(at) } : { annotation: new Date(at).toISOString() };
   // The calls for other Secrets run concurrently. Recording the attempt before the first `await` keeps them from restarting
   // the same workload again.
-  attempts.set(id, { ...values, at, generation: Infinity });
+  attempts.set(id, { ...earlier, at, generation: Infinity });
   try {
+    const usesLabel =
+      reverted === undefined ? await declaresAnnotation(change, kind, object) : reverted === "annotation";
+    const values = usesLabel ? { label: String(at) } : { annotation: new Date(at).toISOString() };
     const patched = await patchTemplate(change, kind, object, values);
-    attempts.set(id, { ...values, at, generation: generationOf(patched) });
+    attempts.set(id, { ...earlier, ...values, at, generation: generationOf(patched) });
   } catch (error) {
     if (earlier === undefined) attempts.delete(id);
     else attempts.set(id, earlier);
     throw error;
   }
+}
+
+/** True if a program or a chart owns the annotation. A write would take it from them, and their next apply would conflict. */
+async function declaresAnnotation(
+  { client }: SecretChange,
+  kind: KubernetesKind,
+  workload: KubernetesObject,
+): Promise<boolean> {
+  if (stringAt(workload, ...annotationPath) === null) return false;
+  const managers = await client.getOtherManagers(kind, workload.metadata, annotationPath);
+  return managers.some((manager) => manager !== "kubectl-rollout");
 }
 
 async function patchTemplate(
@@ -263,10 +283,17 @@ export function isRestartedFor(
   name: string,
   workload: KubernetesObject,
 ): boolean {
-  const annotation = stringAt(workload, "spec", "template", "metadata", "annotations", restartAnnotation);
   return (
     ctx.restarts.attempts.has(`${change.client.server} ${name}`) ||
-    Date.parse(annotation ?? "") >= change.requestedAt
+    showsRestart(fieldAt(workload, "spec", "template", "metadata"), change)
+  );
+}
+
+/** True if the metadata of a Pod or of a Pod template has a restart that follows the change. */
+function showsRestart(metadata: unknown, { requestedAt }: SecretChange): boolean {
+  const annotation = stringAt(metadata, "annotations", restartAnnotation) ?? "";
+  return [Date.parse(annotation), Number(stringAt(metadata, "labels", restartLabel))].some(
+    (time) => time >= requestedAt,
   );
 }
 
@@ -274,7 +301,7 @@ function generationOf({ metadata }: KubernetesObject): number {
   return Number(fieldAt(metadata, "generation"));
 }
 
-export function warnOfBlocked(ctx: RunContext, secret: SecretReference, workloads: readonly string[]): void {
+function warnOfBlocked(ctx: RunContext, secret: SecretReference, workloads: readonly string[]): void {
   const { reported } = ctx.restarts;
   const unreported = [...new Set(workloads)].filter((name) => !reported.has(`${name} ${secret.name}`));
   if (unreported.length === 0) return;

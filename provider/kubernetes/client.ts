@@ -160,6 +160,20 @@ export class KubernetesClient {
       .flatMap((field) => (field.startsWith("f:") ? [field.slice(2)] : []));
   }
 
+  /** The field managers that own a field of an object, other than this package. */
+  async getOtherManagers(
+    kind: KubernetesKind,
+    reference: ObjectReference,
+    field: readonly string[],
+  ): Promise<string[]> {
+    const about = { verb: "get", kind, reference } as const;
+    const path = objectPath(kind, reference);
+    return listAt(await this.#sendUnlessMissing({ method: "GET", path, about }), "metadata", "managedFields")
+      .filter((entry) => fieldAt(entry, "fieldsV1", ...field.map((name) => `f:${name}`)) !== undefined)
+      .map((entry) => stringAt(entry, "manager") ?? "")
+      .filter((manager) => manager !== defaultFieldManager);
+  }
+
   /** The request is retried if the response is lost, so a 409 may refer to the object that this call created. */
   async create(
     kind: KubernetesKind,
