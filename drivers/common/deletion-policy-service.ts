@@ -1,6 +1,7 @@
 import {
   type DeletionPolicyServiceServer,
   DeletionPolicyServiceService,
+  type ListBucketIdsResponse,
   type ReleasedBucket,
 } from "../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { recordedPolicies } from "../../provider/contracts/metadata";
@@ -13,12 +14,17 @@ import { quote } from "./text";
 
 /** The buckets or deployments of a driver. */
 interface Records {
-  /** @param policy - undefined removes the entry. */
-  recordPolicy(id: string, policy: string | undefined): Promise<void>;
+  /**
+   * @param policy - undefined removes the entry.
+   * @param resource - the digest of the resource that releases it.
+   * @returns false if it has no record of this driver.
+   */
+  recordPolicy(id: string, policy: string | undefined, resource?: string): Promise<boolean>;
   /** Every bucket or database of the store, whoever created it. */
-  ids(): Promise<string[]>;
+  ids(): Promise<ListBucketIdsResponse>;
   /** Those of the given ones that this driver has recorded as `Released`. */
   releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]>;
+  hasContents(id: string): Promise<boolean>;
 }
 
 /** The service `pulumicosi.extension.v1.DeletionPolicyService`. */
@@ -28,27 +34,38 @@ export function deletionPolicyService(records: Records, calls: Calls): Service {
       rpc: "RecordDeletionPolicy",
       attempt: ({ bucketId }) => `record the deletion policy of ${quote(bucketId)}`,
       subject: ({ bucketId, policy }) => ({ id: quote(bucketId), policy: quote(policy) }),
-      handle: async ({ bucketId, policy }) => {
+      handle: async ({ bucketId, policy, resource }) => {
         checkRequired("bucket_id", bucketId);
         if (!recordedPolicies.some((known) => known === policy)) {
           const problem = `policy: ${quote(policy)} is not one of ${recordedPolicies.join(", ")}`;
           throw new DriverError("invalid-argument", problem);
         }
-        await records.recordPolicy(bucketId, storedPolicy(policy));
-        return {};
+        if (!/^[\da-f]{0,64}$/.test(resource))
+          throw new DriverError("invalid-argument", "resource: it is not a digest in hexadecimal");
+        const releasedBy = policy === "Released" && resource !== "" ? resource : undefined;
+        return { isRecorded: await records.recordPolicy(bucketId, storedPolicy(policy), releasedBy) };
       },
     }),
     listBucketIds: calls.unary({
       rpc: "ListBucketIds",
       attempt: () => "list the store",
       subject: () => ({}),
-      handle: async () => ({ bucketIds: await records.ids() }),
+      handle: () => records.ids(),
     }),
     listReleasedBuckets: calls.unary({
       rpc: "ListReleasedBuckets",
       attempt: () => "read the ownership records",
       subject: ({ bucketIds }) => ({ count: bucketIds.length }),
       handle: async ({ bucketIds }) => ({ buckets: await records.releasedAmong(bucketIds) }),
+    }),
+    inspectBucketContents: calls.unary({
+      rpc: "InspectBucketContents",
+      attempt: ({ bucketId }) => `look for contents in ${quote(bucketId)}`,
+      subject: ({ bucketId }) => ({ id: quote(bucketId) }),
+      handle: async ({ bucketId }) => {
+        checkRequired("bucket_id", bucketId);
+        return { hasContents: await records.hasContents(bucketId) };
+      },
     }),
   };
   return { definition: DeletionPolicyServiceService, implementation };

@@ -61,6 +61,8 @@ export interface CallTarget {
   readonly stackOwners?: readonly string[] | undefined;
   /** See `ExpectedOwners.requiresRecord`. */
   readonly requiresRecord?: readonly string[] | undefined;
+  /** See `ExpectedOwners.resumes`. */
+  readonly resumes?: readonly string[] | undefined;
   /** Idempotency key, for contracts whose requests do not name the resource. */
   readonly request?: string;
   /** Maximum wait for an operation that the driver reports as in progress. @default 600 */

@@ -79,6 +79,11 @@ export interface ExpectedOwners {
   readonly policy?: RecordedPolicy | undefined;
   /** On a create or a transfer, notes the objects that the bucket already has. On a delete, keeps a bucket with them. */
   readonly protectData?: boolean | undefined;
+  /**
+   * On a create: the digests of a resource's URN and aliases. The caller becomes the owner of the data if that resource has
+   * released it. The create is rejected if another resource has.
+   */
+  readonly resumes?: readonly string[] | undefined;
 }
 
 /** `Released` is a retained bucket whose resource was removed. */

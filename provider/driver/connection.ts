@@ -201,6 +201,7 @@ export class Connection implements Caller {
         owner: target.owner,
         stackOwners: target.stackOwners,
         requiresRecord: target.requiresRecord,
+        resumes: target.resumes,
         request: target.request,
         onTrailers: (trailers) => {
           for (const warning of trailers.get(warningMetadata))

@@ -14,6 +14,7 @@ import type { Properties } from "./properties";
 import { copyPropertySecrets } from "./secrets";
 import { parseUrn } from "./urn";
 import type { RunContext } from "../run/context";
+import { dataChoice } from "../util/resume-data";
 import { withCode } from "../util/errors";
 import { decodeState } from "../pulumi/state-properties";
 import type { BucketInputs } from "../resources/bucket/state";
@@ -62,6 +63,8 @@ export async function check(
   warnOfLostEnvironment(ctx, kind, name, before, after);
   const origin = kind.type === "Driver" ? {} : { origin: originOf(urn) };
   const outline = ["Bucket", "Deployment"].includes(kind.type) ? { outline: coreOutline(urn, after) } : {};
+  // The engine gives a plugin the configuration of its own namespace, without that prefix. It passes no aliases.
+  if (holdsData) ctx.choices.declare(dataChoice([urn], pulumi.runtime.getConfig));
   const result = await kind.provider(ctx).check(before, { ...after, ...origin, ...outline });
   const inputs = copyPropertySecrets(result.inputs ?? {}, given);
   return { inputs: kind.toProgram(inputs, news), failures: result.failures ?? [] };

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import { dataChoice, type DataChoice } from "../util/resume-data";
 import { belowStack, childUrn, isOwnComponentUrn, splitUrn } from "../util/type-token";
 import { placementOf, typeToken, valueWithoutDependencies } from "./sdk-workarounds";
 import { organization } from "./test-mocks";
@@ -9,10 +10,9 @@ export interface Aliased {
   readonly stack: string;
   readonly urn: string;
   readonly aliases: readonly string[];
-  /** Those of a core resource's parent, whose name a generated name depends on. */
-  readonly parentAliases?: readonly string[];
   /** Without its state, the resource would get a new, empty bucket. */
   readonly namesNewData: boolean;
+  readonly choice?: DataChoice;
 }
 
 /** True for the first resource of a claim, and for a bucket or deployment whose name is generated. */
@@ -27,16 +27,18 @@ export async function aliasedInput(resource: pulumi.Resource, namesNewData: bool
   const { name, parent } = placementOf(resource);
   const parentUrn = (parent && (await valueWithoutDependencies(parent.urn))) ?? "";
   const isChild = parent !== undefined && isOwnComponentUrn(parentUrn);
-  const urnsOf = async (aliased: pulumi.Resource) => {
-    const urns = await Promise.all(aliasesOf(aliased).map(valueWithoutDependencies));
-    return urns.filter((urn) => urn !== undefined).map(belowStack);
-  };
-  const parentAliases = parent === undefined || isChild ? [] : await urnsOf(parent);
+  const urn = isChild ? belowStack(parentUrn) : childUrn(parentUrn, typeToken(resource), name);
+  const written = await Promise.all(aliasesOf(isChild ? parent : resource).map(valueWithoutDependencies));
+  const aliases = written.filter((alias) => alias !== undefined).map(belowStack);
+  const [project, stack] = [pulumi.getProject(), pulumi.getStack()];
   return {
-    stack: [organization(), pulumi.getProject(), pulumi.getStack()].join("/"),
-    urn: isChild ? belowStack(parentUrn) : childUrn(parentUrn, typeToken(resource), name),
-    aliases: await urnsOf(isChild ? parent : resource),
-    ...(parentAliases.length > 0 && { parentAliases }),
+    stack: [organization(), project, stack].join("/"),
+    urn,
+    aliases,
+    choice: dataChoice(
+      [...new Set([urn, ...aliases])].map((each) => `urn:pulumi:${stack}::${project}::${each}`),
+      (key) => pulumi.runtime.getConfig(`cosi:${key}`),
+    ),
     namesNewData,
   };
 }

@@ -106,6 +106,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
           Object.keys(before).length === 0 ? undefined : readRecord(Reflect.get(olds, moveNotesInput));
         if (outline) ctx.moves.record(outline, notes ?? {});
         if (aliased) ctx.state.name = aliased.stack;
+        if (aliased?.choice) ctx.choices.declare(aliased.choice);
         // The children of a component all report its URN.
         if (aliased && !ctx.state.declared.get(aliased.urn)?.namesNewData)
           ctx.state.declared.set(aliased.urn, aliased);

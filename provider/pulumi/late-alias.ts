@@ -81,7 +81,7 @@ export async function rejectLateAlias(
       `The alias "${suspected.alias}" of "${suspected.urn}" may have had no effect. That could not be checked, because ` +
       `${ctx.state.failure}. If an earlier update created that resource without the alias, it has another ${noun}, which ` +
       `started empty. To return to the data in ${id}, first save anything written since. Then ${adoption}. Finally, run pulumi up.`;
-    ctx.log.warn(noun, id, withCode("RetainedData", text));
+    ctx.log.warn(noun, id, withCode("DataLeftBehind", text));
     return;
   }
   const late = await findLateAlias(ctx, firstUrn);

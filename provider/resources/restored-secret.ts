@@ -84,7 +84,7 @@ export async function requireRestorableSecret(
   ctx.log.warn("Secret", splitUrn(component)[1], withCode("NameRequired", text));
 }
 
-export function secretNameInput(name: string): string {
+function secretNameInput(name: string): string {
   return `secretName: ${JSON.stringify(name)}`;
 }
 

@@ -8,7 +8,7 @@ import { Logger } from "../util/logger";
 import { AccessRecords, type DeclaredGrant, type KeyTrial } from "./access-records";
 import { ResourceRecords } from "./resource-records";
 import { Restarts } from "./restarts";
-import type { RetainedSearch } from "./retained-search";
+import { DataChoices } from "./data-choices";
 import { DataMoves } from "./data-moves";
 import { DefaultClasses } from "./default-classes";
 import { DriverNames, Drivers } from "./drivers";
@@ -44,8 +44,6 @@ export class RunContext {
   readonly driverNames = new DriverNames();
   /** From the drivers themselves, by connection. */
   readonly reportedCapabilities = new Map<object, Promise<readonly string[]>>();
-  /** What the stores have retained from earlier deployments, by connection. */
-  readonly retainedSearches = new Map<object, RetainedSearch>();
   /** Why a store could not be asked, by connection. */
   readonly unreachableStores = new Map<object, CosiError>();
   /** By a digest of the adopted key and the store's address. */
@@ -71,6 +69,7 @@ export class RunContext {
   readonly records = new ResourceRecords(this.steps, this.state);
   readonly accesses = new AccessRecords(this.steps, this.state);
   readonly moves = new DataMoves();
+  readonly choices = new DataChoices(this.state);
   readonly restarts = new Restarts();
   readonly formerBuckets = new FormerBuckets(this.records, this.log);
   /** For each ObjectBucketClaim that is not replaced, by its bucket's name: how the update changes the bucket's parameters. */

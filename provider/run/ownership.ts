@@ -180,6 +180,12 @@ export class OwnershipIndex {
     return this.#at(ids).some(({ owners }) => owners.some(({ creator }) => creator === resource));
   }
 
+  /** True if a resource of the program has or adopts the object with this ID at the same driver. */
+  isKept(reference: DriverReference, id: string): boolean {
+    const driver = fingerprint(this.drivers, reference);
+    return this.#at([[id]]).some(({ owners }) => owners.some((owner) => isSameDriver(owner.driver, driver)));
+  }
+
   /** True if another resource uses or will use the object, so it must not be deleted or revoked. */
   isInUse(object: OwnedObject, entry: ResourceId): boolean {
     return this.usageOf(object, entry) === "kept";

@@ -27,7 +27,6 @@ export class StackState {
     string,
     {
       readonly aliases: readonly string[];
-      readonly parentAliases?: readonly string[];
       readonly namesNewData: boolean;
     }
   >();
@@ -48,7 +47,10 @@ export class StackState {
    * Rely only on entries from before the update. The state is read once, and may lack any of this run's steps.
    */
   async read(): Promise<ExportedState | undefined> {
-    const resources = await this.resources();
+    return this.#parse(await this.resources());
+  }
+
+  #parse(resources: unknown[] | undefined): ExportedState | undefined {
     if (resources === undefined) return undefined;
     if (this.#parsed?.[0] !== resources) this.#parsed = [resources, new ExportedState(resources)];
     return this.#parsed[1];
@@ -60,8 +62,7 @@ export class StackState {
    */
   async readUnconfirmed(): Promise<ExportedState | undefined> {
     if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.read();
-    const resources = await (this.#unconfirmed ??= this.#export().catch(() => undefined));
-    return resources && new ExportedState(resources);
+    return this.#parse(await (this.#unconfirmed ??= this.#export().catch(() => undefined)));
   }
 
   /** The unparsed entries behind {@link read}, with encrypted secrets. It is public only so that tests can replace it. */
@@ -189,6 +190,7 @@ const workloadType = /^kubernetes:.*:(Deployment|StatefulSet|DaemonSet|Job|Relea
 export class ExportedState {
   readonly #entries: readonly Entry[];
   #data: DataGraph | undefined;
+  #dataByResource: ReadonlyMap<string, readonly Entry[]> | undefined;
 
   constructor(resources: readonly unknown[]) {
     this.#entries = resources.map(parseEntry);
@@ -270,6 +272,18 @@ export class ExportedState {
     return isWaiting ? "requested" : "provided";
   }
 
+  /** The decoded outputs of a resource's buckets, databases or controller's claims. @param urns Below the stack. */
+  dataOfResource(urns: readonly string[]): Record<string, unknown>[] {
+    this.#dataByResource ??= Map.groupBy(
+      this.#entries.filter(({ type }) =>
+        /(cosi|cosi:index):(Bucket|Deployment)$|\/controller:\w+Claim$/.test(type),
+      ),
+      (entry) => belowStack(resourceUrnOf(entry)),
+    );
+    const byResource = this.#dataByResource;
+    return urns.flatMap((urn) => byResource.get(urn) ?? []).map(({ outputs }) => decodeState(outputs));
+  }
+
   /** The random seeds of the stack's Drivers. */
   driverSeeds(): string[] {
     return this.#entries.flatMap(({ outputs }) => stringAt(outputs, "seed") ?? []);
@@ -303,7 +317,7 @@ export class ExportedState {
   }
 
   /** The resources that have created the bucket or database with this name through a Driver. Adopters do not count. */
-  creatorsOfBucket(name: string, driverSeed: string): StoredPosition[] {
+  creatorsOfBucket(name: string, driverSeed: string): (StoredPosition & Pick<Entry, "isPendingDelete">)[] {
     return this.#entries.filter(
       ({ id, outputs }) =>
         id === name &&
@@ -450,6 +464,11 @@ export class ExportedState {
       (entry) => entry.type === type && entry.id === id && !entry.retainOnDelete && !entry.isExternal,
     );
   }
+}
+
+/** The complete URN of the resource that the user declared: the entry's component, or else the entry itself. */
+export function resourceUrnOf({ urn, parent, type }: StoredPosition): string {
+  return isOwnDynamicType(type) && isOwnComponentUrn(parent) ? parent : urn;
 }
 
 function parseEntry(resource: unknown): Entry {

@@ -5,6 +5,10 @@ import { isRecord, tryParseJson } from "./values";
 
 export const leaveDataKey = "cosi:leaveData";
 
+/** Follows each piece of advice that puts the name or the ID of a stack's data into the program. */
+export const thisStackOnly =
+  "Make that edit apply to this stack only, or the program's other stacks would use this stack's data.";
+
 /** The parsed value of `cosi:leaveData`. */
 export class LeaveData {
   readonly #successors: ReadonlyMap<string, string>;

@@ -40,6 +40,8 @@ export const targets: readonly Target[] = [
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
+  decision("drivers/common/calls/resumption.ts"),
+  { ...guard("provider/contracts/resumption.ts"), tests: ["test/drivers/common/calls/resumption.test.ts"] },
   guard("provider/pulumi/left-data.ts"),
   guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),

@@ -47,10 +47,11 @@ function hexIn(metadata: Metadata, key: string): string | undefined {
 function parseOwners(json: string): ExpectedOwners {
   return parse<ExpectedOwners>(
     json,
-    ({ owners, stackOwners = [], requiresRecord = [], buckets, account, policy = "Delete" }) =>
+    ({ owners, stackOwners = [], requiresRecord = [], resumes = [], buckets, account, policy = "Delete" }) =>
       areStrings(owners) &&
       areStrings(stackOwners) &&
       areStrings(requiresRecord) &&
+      areStrings(resumes) &&
       areStrings(buckets) &&
       typeof account === "boolean" &&
       recordedPolicies.includes(policy),

@@ -90,6 +90,11 @@ export class OwnerGuard {
     return this.expected?.policy !== undefined;
   }
 
+  /** See `ExpectedOwners.resumes`. */
+  get resumes(): readonly string[] | undefined {
+    return this.expected?.resumes;
+  }
+
   /** The value for the record of a bucket that the call creates. `Delete` is not stored. */
   get policy(): string | undefined {
     return storedPolicy(this.expected?.policy);

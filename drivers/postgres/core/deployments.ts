@@ -1,10 +1,14 @@
-import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type {
+  ListBucketIdsResponse,
+  ReleasedBucket,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
   copyDatabaseAdvice,
   mutableParameters,
 } from "../../../provider/contracts/extension/database-settings";
 import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
+import { isResumed } from "../../common/calls/resumption";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
@@ -16,6 +20,7 @@ import {
   databasesOf,
   findDeployment,
   holdingsOf,
+  releasedRecords,
   rolesNamed,
   type Found,
 } from "./catalog";
@@ -30,7 +35,13 @@ import { explainOtherOwner, grantOwnership } from "./ownership";
 import { describePrepared, preparedIn, rollBackPrepared } from "./prepared";
 import { databasePrivileges, schemaPrivileges } from "./privileges";
 import { reassignToRest, releaseElsewhere, releaseHere } from "./reassign";
-import { requireSame, requireSameOwner, writeDeploymentRecord, type DeploymentRecord } from "./record";
+import {
+  requireSame,
+  requireSameOwner,
+  withPolicy,
+  writeDeploymentRecord,
+  type DeploymentRecord,
+} from "./record";
 import { retryWhileInUse } from "./retries";
 import { allOf, deploymentRoles, type DeploymentRoles } from "./role-names";
 import type { Server } from "./server";
@@ -114,7 +125,7 @@ export class Deployments {
       if (database !== undefined) {
         const settings = deploymentSettings(role?.record?.parameters ?? new Map());
         const dropsTables = settings.dropsTables && !OwnerGuard.current().keepsObjects;
-        const hasData = async () => !database.broken && (await this.#hasData(id));
+        const hasData = async () => !database.broken && (await this.hasContents(id));
         await OwnerGuard.current().requireDeletable(id, role?.record?.policy, hasData);
         await this.#requireUnused(session, id);
         // A database that never allowed connections is empty and cannot be inspected.
@@ -127,33 +138,39 @@ export class Deployments {
     });
   }
 
-  /** Changes nothing if the driver has no deployment of that id. */
-  async recordPolicy(id: string, policy: string | undefined): Promise<void> {
-    await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
+  /** Changes nothing, and returns false, if the driver has no deployment of that id. */
+  recordPolicy(id: string, policy: string | undefined, resource?: string): Promise<boolean> {
+    return changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
       const { role } = await this.find(session, id);
-      if (role?.record !== undefined && this.#isManaged(id, role))
-        await writeDeploymentRecord(session, { ...role.record, policy });
+      if (role?.record === undefined || !this.#isManaged(id, role)) return false;
+      const named = { ...role.record, resource: resource ?? role.record.resource };
+      await writeDeploymentRecord(session, withPolicy(named, policy));
+      return true;
     });
   }
 
-  ids(): Promise<string[]> {
-    return this.server.connected(this.server.maintenanceDatabase, async (session) =>
-      (await session.query("SELECT datname::text AS name FROM pg_database")).map((row) =>
-        textIn(row, "name"),
-      ),
-    );
+  ids(): Promise<ListBucketIdsResponse> {
+    return this.server.connected(this.server.maintenanceDatabase, async (session) => {
+      const rows = await session.query("SELECT datname::text AS name FROM pg_database");
+      return { bucketIds: rows.map((row) => textIn(row, "name")), incomplete: "" };
+    });
   }
 
   releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
     return this.server.connected(this.server.maintenanceDatabase, async (session) => {
+      const wanted = new Set(ids);
       const released: ReleasedBucket[] = [];
-      for (const id of ids) {
-        const { role, database } = await this.find(session, id);
-        if (database?.ours === true && this.#isManaged(id, role) && role?.record?.policy === "Released")
-          released.push({ bucketId: id, origin: role.record.origin ?? "" });
+      for (const record of await releasedRecords(session, this.driver)) {
+        const { deployment: bucketId, origin = "", resource = "", owner = "" } = record;
+        if (wanted.has(bucketId) && (await this.isUsable(session, bucketId)))
+          released.push({ bucketId, origin, resource, owner });
       }
       return released;
     });
+  }
+
+  async hasContents(id: string): Promise<boolean> {
+    return (await this.server.connected(id, contentsOf)).length > 0;
   }
 
   readSettings(id: string, keys: readonly string[]): Promise<Parameters> {
@@ -244,12 +261,15 @@ export class Deployments {
       );
     }
     // A stack that returns to its own database may have changed the settings since.
-    const isOwn = record.owner !== undefined && role?.record?.owner === record.owner;
+    const isComplete = database?.ours === true && !database.broken && role?.record?.complete === true;
+    const resumes = isComplete && role?.record !== undefined && isResumed(role.record, record.owner);
+    const owner = resumes ? record.owner : role?.record?.owner;
+    const isOwn = record.owner !== undefined && owner === record.owner;
     const mutable = isOwn && OwnerGuard.current().isDeclared ? mutableParameters : [];
     if (role?.record !== undefined) {
       const parameters = withParameters(role.record.parameters, record.parameters, mutable);
       const exists = database?.ours === true || !role.record.complete;
-      (exists ? requireSame : requireSameOwner)({ ...role.record, parameters }, record);
+      (exists ? requireSame : requireSameOwner)({ ...role.record, parameters, owner }, record);
     }
     if (database?.broken === true || role?.record?.complete !== true) this.#requireOwnOwner(name, database);
     if (database?.broken === true && database.ours) {
@@ -275,9 +295,10 @@ export class Deployments {
         this.settings.write(session, existing, record.parameters, mutable),
       );
       const recorded = existing.policy;
-      const hasData = async () => recorded !== undefined && (await this.#hasData(name));
+      const hasData = async () => recorded !== undefined && (await this.hasContents(name));
       const policy = await OwnerGuard.current().policyOfExisting(recorded, hasData);
-      if (policy !== recorded) await writeDeploymentRecord(session, { ...updated, policy });
+      if (resumes || policy !== recorded)
+        await writeDeploymentRecord(session, withPolicy({ ...updated, owner }, policy));
       return;
     }
     try {
@@ -385,10 +406,6 @@ export class Deployments {
       `${accounts.length} accounts have access to it, such as ${some}`,
       { advice: "revoke them first" },
     );
-  }
-
-  async #hasData(id: string): Promise<boolean> {
-    return (await this.server.connected(id, contentsOf)).length > 0;
   }
 
   async #requireEmpty(session: Session, id: string): Promise<void> {

@@ -22,8 +22,10 @@ export interface DeploymentRecord {
   readonly complete: boolean;
   /** `Retain`, `Released` or `Inherited`. Each can make the driver reject a delete. */
   readonly policy?: string | undefined;
-  /** Where it was declared when it was created. No decision depends on it. */
+  /** Where it was declared when it was created. It identifies a released database that has no `resource`. */
   readonly origin?: string | undefined;
+  /** With `Released`: the `resourceDigest` of the resource that was removed. */
+  readonly resource?: string | undefined;
 }
 
 /** Stored on an account's role. */
@@ -72,6 +74,11 @@ export async function writeDeploymentRecord(session: Session, record: Deployment
   await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
 }
 
+/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource. */
+export function withPolicy(record: DeploymentRecord, policy: string | undefined): DeploymentRecord {
+  return { ...record, policy, resource: policy === "Released" ? record.resource : undefined };
+}
+
 /** True if the comment of a role is a driver's record of any kind. */
 export function hasRecord(comment: string): boolean {
   return typeof tryParseRecord(comment)?.["driver"] === "string";
@@ -83,9 +90,9 @@ export function parseDeploymentRecord(comment: string): DeploymentRecord | undef
   const common = parseCommon(found);
   const origin = typeof found["origin"] === "string" && { origin: found["origin"] };
   const policy = typeof found["policy"] === "string" && { policy: found["policy"] };
-  return (
-    common && { kind: "deployment", ...common, complete: found["complete"] === true, ...policy, ...origin }
-  );
+  const resource = typeof found["resource"] === "string" && { resource: found["resource"] };
+  const complete = found["complete"] === true;
+  return common && { kind: "deployment", ...common, complete, ...policy, ...origin, ...resource };
 }
 
 export function parseAccountRecord(comment: string): AccountRecord | undefined {

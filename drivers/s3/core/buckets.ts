@@ -1,14 +1,17 @@
 import { isDeepStrictEqual } from "node:util";
-import { pLimit } from "../../../gen/libraries";
 import { contentsOf, emptyBucket } from "./bucket-contents";
 import type { Backend } from "./backend";
 import { originClause } from "../../common/calls/origin";
 import { OwnerGuard, UnrecordedBucketError } from "../../common/calls/owner-guard";
+import { isResumed } from "../../common/calls/resumption";
 import { DriverError, type ErrorKind, type DriverErrorOptions } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
 import { requireSameBucket, type Emptying, type Emptyings } from "./emptyings";
-import type { ReleasedBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import type {
+  ListBucketIdsResponse,
+  ReleasedBucket,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import type { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket, checkBucketName } from "./names";
 import { transferredRecord } from "./ownership-transfer";
@@ -20,6 +23,7 @@ import {
   formatParameters,
   requireSupported,
 } from "./parameters";
+import { listBucketIds, releasedAmong } from "./released-buckets";
 import { type BucketSettings, bucketSettings } from "./settings/bucket-settings";
 import { applyParameters } from "./settings/apply-parameters";
 import { removeInheritedExpiry } from "./settings/inherited-expiry";
@@ -41,6 +45,7 @@ import {
   originTag,
   ownerTag,
   requireOwner,
+  resumableRecord,
   userIn,
   withPolicy,
   withUser,
@@ -50,8 +55,6 @@ import { quote } from "../../common/text";
 
 /** The store may have created the bucket despite these errors. */
 const OUTCOME_UNKNOWN: readonly ErrorKind[] = ["unavailable", "aborted", "internal"];
-
-const concurrentReads = 8;
 
 /**
  * Creates and deletes buckets.
@@ -133,35 +136,30 @@ export class Buckets {
   }
 
   /** @throws DriverError `not-found` if the bucket does not exist. */
-  async recordPolicy(id: string, policy: string | undefined): Promise<void> {
+  async recordPolicy(id: string, policy: string | undefined, resource?: string): Promise<boolean> {
     const { backend } = this;
-    await this.whileExists(id, async (record) => {
+    return this.whileExists(id, async (record) => {
       await requireSettled(backend, id, record);
-      if (record[TAG.driver] !== this.driver) return;
-      await backend.buckets.setRecord(id, withPolicy(record, policy));
-      if ((await backend.buckets.recordOf(id))?.[TAG.policy] === policy) return;
+      if (record[TAG.driver] !== this.driver) return false;
+      const named = resource === undefined ? record : { ...record, [TAG.resource]: resource };
+      await backend.buckets.setRecord(id, withPolicy(named, policy));
+      if ((await backend.buckets.recordOf(id))?.[TAG.policy] === policy) return true;
       throw new DriverError("unavailable", "the store does not return the new policy yet", {
         advice: "try again",
       });
     });
   }
 
-  async ids(): Promise<string[]> {
-    const ids: string[] = [];
-    for await (const { entries } of this.backend.listing.buckets())
-      for (const { name } of entries) ids.push(name);
-    return ids;
+  ids(): Promise<ListBucketIdsResponse> {
+    return listBucketIds(this.backend);
   }
 
-  async releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
-    const reads = pLimit(concurrentReads);
-    const released = async (bucketId: string): Promise<ReleasedBucket[]> => {
-      // One bucket that cannot be read, such as one in another region, must not hide the others.
-      const tags = await reads(() => this.backend.buckets.recordOf(bucketId)).catch(() => undefined);
-      const isReleased = tags?.[TAG.driver] === this.driver && tags[TAG.policy] === "Released";
-      return isReleased ? [{ bucketId, origin: tags[TAG.origin] ?? "" }] : [];
-    };
-    return (await Promise.all(ids.filter(canBeBucket).map(released))).flat();
+  releasedAmong(ids: readonly string[]): Promise<ReleasedBucket[]> {
+    return releasedAmong(this.backend, this.driver, ids);
+  }
+
+  async hasContents(id: string): Promise<boolean> {
+    return canBeBucket(id) && (await unlessGone(this.#contentsOf(id))) !== undefined;
   }
 
   /**
@@ -234,15 +232,16 @@ export class Buckets {
           originClause(tags[TAG.origin], tags[TAG.policy]),
       );
     } else {
-      requireOwner(tags, owner);
+      const resumes = isResumed(resumableRecord(tags), owner);
+      if (!resumes) requireOwner(tags, owner);
       this.#requireRegion(parameters, true);
       if (TAG.incomplete in tags)
         return this.#finish(name, parameters, settings, {
           ...withoutTag(withoutTag(tags, TAG.incomplete), TAG.policy),
           ...newRecord,
         });
-      // Record the owner if the original create had none.
-      const returned = { ...withoutEmptying(tags), ...ownerTag(tags[TAG.owner] ?? owner) };
+      // Only a caller without an owner leaves the recorded one.
+      const returned = { ...withoutEmptying(tags), ...ownerTag(owner) };
       const record = await this.#withCallersPolicy(name, returned, TAG.policy in tags);
       await updateExisting("the bucket", "change its settings", toDriverError, () =>
         this.#change(name, record, tags, settings),
@@ -443,7 +442,7 @@ export class Buckets {
     }
     const guard = OwnerGuard.current();
     const empties = emptiesOnDelete(tags) && !guard.keepsObjects;
-    await guard.requireDeletable(id, tags[TAG.policy], () => this.#hasObjects(id));
+    await guard.requireDeletable(id, tags[TAG.policy], () => this.hasContents(id));
     const user = userIn(tags);
     if (!empties) {
       await this.#deleteEmpty(id, user, {
@@ -502,12 +501,8 @@ export class Buckets {
   /** @param isInherited - an earlier resource has retained the bucket, or another owner had it. */
   async #withCallersPolicy(name: string, record: Tags, isInherited: boolean): Promise<Tags> {
     // If the bucket cannot be listed, it may have objects.
-    const hasData = async () => isInherited && (await this.#hasObjects(name).catch(() => true));
+    const hasData = async () => isInherited && (await this.hasContents(name).catch(() => true));
     return withPolicy(record, await OwnerGuard.current().policyOfExisting(record[TAG.policy], hasData));
-  }
-
-  async #hasObjects(name: string): Promise<boolean> {
-    return (await unlessGone(this.#contentsOf(name))) !== undefined;
   }
 
   #contentsOf(name: string): Promise<string | undefined> {

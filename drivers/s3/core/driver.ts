@@ -41,6 +41,7 @@ export interface Driver {
     | "recordPolicy"
     | "ids"
     | "releasedAmong"
+    | "hasContents"
     | "aliasesOf"
     | "explainAbsence"
   >;
@@ -117,6 +118,7 @@ export function createDriver(
         recordPolicy: async (...args) => (await connect()).buckets.recordPolicy(...args),
         ids: async () => (await connect()).buckets.ids(),
         releasedAmong: async (...args) => (await connect()).buckets.releasedAmong(...args),
+        hasContents: async (...args) => (await connect()).buckets.hasContents(...args),
         aliasesOf: async (...args) => (await connect()).buckets.aliasesOf(...args),
         explainAbsence: async (...args) => (await connect()).buckets.explainAbsence(...args),
         beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),

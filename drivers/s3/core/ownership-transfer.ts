@@ -32,7 +32,7 @@ export function transferredRecord(record: Tags, { driver, owner, previousOwner }
   }
   return {
     [TAG.parameters]: "",
-    ...withoutTag(record, TAG.origin),
+    ...withoutTag(withoutTag(record, TAG.origin), TAG.resource),
     [TAG.driver]: driver,
     [TAG.owner]: owner,
     ...originTag(),

@@ -1,6 +1,7 @@
 import { isReservedTag } from "../../../provider/contracts/extension/fields";
 import { lineageIdFormat } from "../../../provider/contracts/metadata";
 import { currentOrigin, otherOwnerCause } from "../../common/calls/origin";
+import type { ResumableRecord } from "../../common/calls/resumption";
 import { DriverError } from "../../common/driver-error";
 
 /** Tags of a bucket or an IAM user, by key. */
@@ -20,7 +21,7 @@ export const TAG = {
   parameters: "cosi-parameters",
   /** The owner, if the caller sent one. */
   owner: "cosi-owner",
-  /** Where it was declared when it was created. No decision depends on it. */
+  /** Where it was declared when it was created. It identifies a released bucket that has no `resource`. */
   origin: "cosi-origin",
   /** On buckets: the user that has full access to it as `bucketOwner`, see {@link withUser}. */
   user: "cosi-user",
@@ -28,6 +29,8 @@ export const TAG = {
   emptyOnDelete: "cosi-empty-on-delete",
   /** On buckets: `Retain`, `Released` or `Inherited`. Each can make the driver reject a delete. */
   policy: "cosi-deletion-policy",
+  /** On released buckets: the `resourceDigest` of the resource that was removed. */
+  resource: "cosi-resource",
   /** On buckets that were created with their record: the create has not finished. */
   incomplete: "cosi-incomplete",
   /** On buckets: the options of Block Public Access that `publicRead` has turned off. It shows no ownership. */
@@ -72,9 +75,20 @@ export function originTag(origin = currentOrigin()): Tags {
   return origin === "" ? {} : { [TAG.origin]: origin };
 }
 
-/** Sets or removes the deletion policy. */
+/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource. */
 export function withPolicy(tags: Tags, policy: string | undefined): Tags {
-  return policy === undefined ? withoutTag(tags, TAG.policy) : { ...tags, [TAG.policy]: policy };
+  const others = policy === "Released" ? tags : withoutTag(tags, TAG.resource);
+  return policy === undefined ? withoutTag(others, TAG.policy) : { ...others, [TAG.policy]: policy };
+}
+
+/** The parts of a bucket's record that decide who may resume it. */
+export function resumableRecord(tags: Tags): ResumableRecord {
+  return {
+    owner: tags[TAG.owner],
+    origin: tags[TAG.origin],
+    policy: tags[TAG.policy],
+    resource: tags[TAG.resource],
+  };
 }
 
 /** The tags without one key. */

@@ -3,6 +3,7 @@ import {
   DeletionPolicyServiceService as policyService,
   DeploymentSettingsServiceService as deploymentService,
   ExtensionServiceService as service,
+  type InspectBucketContentsRequest,
   type ListReleasedBucketsRequest,
   type GetBucketSettingsRequest,
   type GetDeploymentSettingsRequest,
@@ -44,6 +45,8 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     listBucketIds: () => call(policyService.listBucketIds, {}),
     listReleasedBuckets: (request: ListReleasedBucketsRequest) =>
       call(policyService.listReleasedBuckets, request),
+    inspectBucketContents: (request: InspectBucketContentsRequest) =>
+      call(policyService.inspectBucketContents, request),
     getBucketReach: (request: GetBucketReachRequest) => call(reachService.getBucketReach, request),
     listAccounts: (request: ListAccountsRequest) => call(accountService.listAccounts, request),
     inspectAccount: (request: InspectAccountRequest) => call(accountService.inspectAccount, request),

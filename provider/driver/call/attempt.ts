@@ -41,6 +41,7 @@ export interface AttemptSettings {
   readonly owner?: string | undefined;
   readonly stackOwners?: readonly string[] | undefined;
   readonly requiresRecord?: readonly string[] | undefined;
+  readonly resumes?: readonly string[] | undefined;
   readonly request?: string | undefined;
   /** The same for all attempts of a call. */
   readonly callId?: string | undefined;
@@ -136,6 +137,7 @@ function metadataOf({
   owner,
   stackOwners,
   requiresRecord,
+  resumes,
   request,
   callId,
   store,
@@ -149,7 +151,7 @@ function metadataOf({
     ...(request === undefined ? {} : { [requestMetadata]: request }),
     ...(store === undefined
       ? {}
-      : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners, requiresRecord }) }),
+      : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners, requiresRecord, resumes }) }),
     ...(store?.expected === undefined ? {} : { [storeMetadata]: binary(store.expected) }),
   };
 }

@@ -78,8 +78,8 @@ export function readRejection(
   }
   if (retained !== undefined && scope !== undefined) {
     scope.wasSkipped = true;
-    const why =
-      retained === inheritedPolicy ? "protectData keeps such data" : "The state is older than that record";
+    scope.isInherited = retained === inheritedPolicy;
+    const why = scope.isInherited ? "protectData keeps such data" : "The state is older than that record";
     const text =
       `It was not deleted, because ${reason}. ${why}. The resource is removed from the state. To delete the data, ` +
       'delete it in the store. If the stack still has its Driver, you can instead apply the resource again with "Delete" and ' +

@@ -45,6 +45,8 @@ export interface StoreScope {
   isGone?: boolean;
   /** A delete or revoke changed nothing, because the store is gone, or its record names another owner or `Retain`. */
   wasSkipped?: boolean;
+  /** That record says that the data existed before the resource did. */
+  isInherited?: boolean;
 }
 
 /** Covers every call of one resource operation, so that no contract or API model can omit the check. */

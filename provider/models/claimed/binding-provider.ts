@@ -86,6 +86,17 @@ export function bindingProvider<Own extends object>(
     }
   }
 
+  function generatesName(inputs: Inputs): boolean {
+    return !isStatic(inputs) && kind.requestedName?.(inputs) === undefined;
+  }
+
+  /** DATA-020: the retained bucket that the configuration gives a new claim. The bucket compares a requested name itself. */
+  async function resumedBucket(inputs: Inputs): Promise<string | undefined> {
+    if (isStatic(inputs))
+      await ctx.choices.rejectEntry(inputs.resource, `the program binds it to ${inputs.existingBucketName}`);
+    return generatesName(inputs) ? (await ctx.choices.entryOfNew(inputs.resource))?.id : undefined;
+  }
+
   /** OS1-031: a claim keeps the Bucket that its status names, unless the program names one. */
   async function bucketNameFor(
     client: KubernetesClient,
@@ -182,6 +193,11 @@ export function bindingProvider<Own extends object>(
         replaces.push("bucketClass");
       const requested = kind.requestedName?.(news) ?? olds.bucketName;
       if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
+      if (
+        generatesName(olds) &&
+        (await ctx.choices.hasOtherEntry(olds.resource, olds.bucketName, olds.__resumedId))
+      )
+        replaces.push("bucketName");
       const { kinds, nameInput } = kind.apiOf(olds);
       if (nameInput !== undefined && replaces.join() === "requestedBucketName") {
         const claim = { ...olds.claim, kubernetes: olds.kubernetes };
@@ -204,8 +220,13 @@ export function bindingProvider<Own extends object>(
     async create(inputs) {
       const { api, client, bound } = await open(inputs);
       const found = await getOwnedObject(client, api.kinds.claim, inputs.claim, inputs, null);
-      const id = await bucketNameFor(client, inputs, found);
-      const outs = { ...inputs, ...ctx.formerBuckets.outputsFor(inputs), bucketName: id, drift: [] };
+      const resumed = await resumedBucket(inputs);
+      const id = resumed ?? (await bucketNameFor(client, inputs, found));
+      const remembered = {
+        ...ctx.formerBuckets.outputsFor(inputs),
+        ...(resumed && { __resumedId: resumed }),
+      };
+      const outs = { ...inputs, ...remembered, bucketName: id, drift: [] };
       const failure = (error: unknown) =>
         partialFailure(id, inputs, outputsOf({ ...outs, drift: ["not bound"] }), error);
       return bound.bind(found, {
@@ -228,7 +249,12 @@ export function bindingProvider<Own extends object>(
 
     async update(_id, olds, news) {
       const { api, client, bound } = await open(news);
-      const outs = { ...news, ...select(olds, ["formerBuckets"]), bucketName: olds.bucketName, drift: [] };
+      const outs = {
+        ...news,
+        ...select(olds, ["formerBuckets", "__resumedId"]),
+        bucketName: olds.bucketName,
+        drift: [],
+      };
       if (isRecreated(olds.claim, news.claim)) {
         await getOwnedObject(client, api.kinds.claim, news.claim, news, null);
         if (isStatic(olds)) await clearReservation(client, api, olds.bucketName, olds.claim);

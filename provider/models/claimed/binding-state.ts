@@ -48,6 +48,8 @@ export interface BindingOutputs extends BindingInputs {
   drift?: string[] | null;
   /** Buckets from before the claim was replaced, newest first. */
   formerBuckets?: FormerBucket[] | undefined;
+  /** The entry of `cosi:resumeData` that has named the bucket. */
+  __resumedId?: string | undefined;
 }
 
 /** The inputs that a refresh returns. */
@@ -93,7 +95,7 @@ export function bindingOutputs(outputs: BindingOutputs): BindingOutputs {
     bucketName: outputs.bucketName,
     bucketUid: outputs.bucketUid ?? null,
     drift: outputs.drift ?? [],
-    ...select(outputs, ["formerBuckets"]),
+    ...select(outputs, ["formerBuckets", "__resumedId"]),
     schemaVersion: stateFormat,
   };
   return all;

@@ -128,15 +128,20 @@ export function claimIdFor(inputs: ClaimInputs, { parameters }: ClaimClass, uid:
     : { namespace, name, uid, isExisting: true, bucket: existing.bucketId };
 }
 
-/** The bucket that a new claim had before a replacement, if its name would be generated from the UID. */
+/** True if the claim's bucket has the claim's UID in its name, unless the class names a bucket. */
+export function generatesName({ bucketName, naming, adopt }: ClaimInputs): boolean {
+  return !bucketName && naming === "prefixAndUid" && !adopt;
+}
+
+/** The bucket that a new claim resumes, or had before a replacement, if its name would be generated from the UID. */
 export async function formerBucket(
   ctx: RunContext,
   client: KubernetesClient,
-  inputs: ClaimInputs,
+  inputs: ClaimInputs & Pick<ClaimOutputs, "__resumedId">,
   { storageClass, found }: ResolvedClaim,
 ): Promise<string | undefined> {
-  const isGenerated = !inputs.bucketName && inputs.naming === "prefixAndUid";
-  if (!isGenerated || brownfieldBucketOf(storageClass.parameters) !== undefined) return undefined;
+  if (!generatesName(inputs) || brownfieldBucketOf(storageClass.parameters) !== undefined) return undefined;
+  if (inputs.__resumedId !== undefined) return inputs.__resumedId;
   const policy = ctx.records.ofComponent(inputs.resource)?.policy ?? storageClass.reclaimPolicy;
   return ctx.formerBuckets.reclaim(replaceable({ ...inputs, storageClass }), policy, async (name) => {
     try {

@@ -64,6 +64,8 @@ export interface ClaimOutputs extends ClaimInputs {
   currentUid?: string | null;
   /** Buckets from before the claim was replaced, newest first. */
   formerBuckets?: FormerBucket[];
+  /** The entry of `cosi:resumeData` that has named the bucket. */
+  __resumedId?: string;
 }
 
 export const claimInputKeys = [
@@ -113,7 +115,7 @@ export function claimOutputs(outputs: ClaimOutputs): ClaimOutputs {
     warnings: outputs.warnings ?? [],
     kubernetes: targetOutput(outputs.kubernetes),
     drift: outputs.drift ?? [],
-    ...select(outputs, ["formerBuckets"]),
+    ...select(outputs, ["formerBuckets", "__resumedId"]),
     lost: outputs.lost ?? false,
     currentUid: outputs.currentUid ?? null,
     schemaVersion: stateFormat,

@@ -42,6 +42,7 @@ import {
   claimIdFor,
   correctedClass,
   formerBucket,
+  generatesName,
   invalidClass,
   newBucketName,
   recordBucket,
@@ -164,7 +165,11 @@ export function createProvider(ctx: RunContext) {
       const known = readClaimId(id);
       recordBucket(ctx, "diff", known, olds);
       ctx.records.declareProtection(known, news.protectData);
-      if (bucketNameChanged(known, olds, news)) replaces.push("bucketName");
+      const hasOtherEntry =
+        generatesName(olds) &&
+        !known.isExisting &&
+        (await ctx.choices.hasOtherEntry(olds.resource, known.bucket, olds.__resumedId));
+      if (hasOtherEntry || bucketNameChanged(known, olds, news)) replaces.push("bucketName");
       // The id lacks the UID if the create's response was lost, and an update cannot change an id.
       if (known.uid === "" && !replaces.includes("name")) replaces.push("name");
       rejectAdoptChange(olds, news);
@@ -220,7 +225,13 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(given) {
-      const inputs = { ...given, ...ctx.formerBuckets.outputsFor(given) };
+      // DATA-020. The bucket compares any other name with the entry itself.
+      const entry = generatesName(given) ? await ctx.choices.entryOfNew(given.resource) : undefined;
+      const inputs = {
+        ...given,
+        ...ctx.formerBuckets.outputsFor(given),
+        ...(entry && { __resumedId: entry.id }),
+      };
       const client = await ctx.clusters.connect(inputs.kubernetes ?? {});
       if (inputs.adopt) {
         const { id, storageClass } = await adoptClaim(ctx, client, inputs);
@@ -239,7 +250,7 @@ export function createProvider(ctx: RunContext) {
         : withClassPolicy(olds.storageClass ?? news.storageClass ?? null, news);
       const inputs = {
         ...news,
-        ...select(olds, ["formerBuckets"]),
+        ...select(olds, ["formerBuckets", "__resumedId"]),
         storageClass,
         currentUid: olds.currentUid ?? null,
       };

@@ -29,6 +29,7 @@ import { withBucketMirror } from "../bucket-mirror";
 import { connect, driverNameOf } from "../driver/driver-reference";
 import { warnOfEarlierAccount } from "./account-calls";
 import { replacesUnrecordedBucket } from "./checking/confirmation";
+import { rejectedResumption, resumingDigests } from "./creating/resumption";
 import { hasUniqueName } from "./planning/naming";
 import {
   defaultBucketInfo,
@@ -67,6 +68,8 @@ export async function createBucket(
   } catch (error) {
     const mayExist = earlierAttempt || outcomeIsUnknown(error);
     if (hasCode(error, status.ALREADY_EXISTS)) {
+      const rejected = rejectedResumption(ctx, inputs, error);
+      if (rejected !== undefined) throw rejected;
       // If the store cannot be asked, the driver's own error is the one to report.
       if (options.mayRetake === true && (await replacesUnrecordedBucket(ctx, inputs).catch(() => false)))
         return taken(inputs, { adopted: false });
@@ -115,6 +118,7 @@ async function sendCreate(
   const target = {
     ...targetOf(ctx, inputs, name, retrying),
     owner: ownerOf(driver, objects?.kubernetes.stackId),
+    resumes: resumingDigests(ctx, inputs),
   };
   // Some stores can enable object lock only at creation, so this one setting is also sent as a parameter.
   const lock = inputs.settings?.objectLock && { objectLock: "true" };

@@ -13,9 +13,9 @@ import { check, diff } from "./planning/plan";
 import { withFormerAdoptions } from "./removing/former-adopters";
 import { withDeleteAdvice } from "./removing/rejected-delete";
 import { remove } from "./removing/remove";
-import { requireRestorable } from "./creating/restored-bucket";
+import { allowResumption } from "./creating/resumption";
 import { keepSettings, restoreKeptSettings } from "./settings/restored-settings";
-import { warnOfRetainedData } from "./creating/retained-data";
+import { requireRetainedData } from "./creating/retained-data";
 import { maskSettings } from "./settings/secret-settings";
 import {
   checkSettings,
@@ -41,6 +41,7 @@ export function createProvider(ctx: RunContext) {
 
   async function updateBucket(olds: BucketOutputs, given: BucketInputs, history: BucketHistory) {
     const news = await withFormerAdoptions(ctx, given, history);
+    if (olds.bucketId === null) allowResumption(ctx, news, history);
     const result = await store.write(olds, news, history.options, () =>
       updateInStore(ctx, olds, news, updateWithSettings),
     );
@@ -48,14 +49,14 @@ export function createProvider(ctx: RunContext) {
   }
 
   const operations = withSteps<BucketInputs, BucketOutputs>(ctx, identifyBucket, {
-    check(olds, news, history) {
+    async check(olds, news, history) {
       maskSettings(ctx, news);
       const result = checkSettings(
         ctx,
         olds,
         news,
         history,
-        check(ctx, olds, news, history, bucketTerms.resource),
+        await check(ctx, olds, news, history, bucketTerms.resource),
       );
       if (knownContract(news.driver.contract)?.grantsAtCreate === true)
         warnOfGainedRights(ctx, replacedTerms(history), result.inputs);
@@ -79,11 +80,10 @@ export function createProvider(ctx: RunContext) {
     async create(given, history) {
       const inputs = await withFormerAdoptions(ctx, given, history);
       await requireSecretTarget(ctx, history);
-      await requireRestorable(ctx, inputs, history);
+      await requireRetainedData(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
         createWithSettings(ctx, inputs),
       );
-      await warnOfRetainedData(ctx, inputs, result.outs, history.options.origin);
       return published(ctx, result, inputs);
     },
 

@@ -37,7 +37,7 @@ import { split } from "../../util/select";
 import { secretOutput, digest } from "../../util/values";
 import { rotatedName } from "../bucket-access/planning/rotation";
 import { withSteps } from "../../pulumi/operations";
-import { identifyControlled } from "../../run/resource-id";
+import { controlledClaim, identifyControlled } from "../../run/resource-id";
 import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "../app-key";
 import { keepSecretName } from "../restored-secret";
 import { loginToReplace, notingLogin, repeatedKey, requireOtherKey, type NewKey } from "../same-key";
@@ -85,7 +85,14 @@ export function controlledProvider(
   const requireRights = (inputs: ControlledInputs, history: ControlledHistory) =>
     requireRightsToRestart(ctx, recordOf(ctx, model, inputs, history));
   const operations = withSteps<ControlledInputs, ControlledOutputs>(ctx, identifyControlled, {
-    check: (olds, news, history) => withReplacedEntries(ctx, history, check(ctx, model, olds, news, history)),
+    async check(olds, news, history) {
+      if (history.type === controlledClaim && history.stored === undefined)
+        await ctx.choices.rejectEntry(
+          news.resource,
+          "a controller creates its bucket, without a record of the resource",
+        );
+      return withReplacedEntries(ctx, history, check(ctx, model, olds, news, history));
+    },
     async diff(_id, olds, news, step) {
       const result = await diff(ctx, model, olds, news, step);
       if (step.reason !== "program") return result;

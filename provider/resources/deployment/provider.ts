@@ -14,8 +14,8 @@ import { check, diff } from "../bucket/planning/plan";
 import { withFormerAdoptions } from "../bucket/removing/former-adopters";
 import { withDeleteAdvice } from "../bucket/removing/rejected-delete";
 import { remove } from "../bucket/removing/remove";
-import { requireRestorable } from "../bucket/creating/restored-bucket";
-import { warnOfRetainedData } from "../bucket/creating/retained-data";
+import { allowResumption } from "../bucket/creating/resumption";
+import { requireRetainedData } from "../bucket/creating/retained-data";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
 import {
   bucketGuard,
@@ -33,10 +33,10 @@ export function createProvider(ctx: RunContext) {
   const { terms } = deploymentV1alpha1;
   const store = bucketGuard(ctx);
   const operations = withSteps<BucketInputs, BucketOutputs>(ctx, identifyBucket, {
-    check(olds, news, history) {
+    async check(olds, news, history) {
       const own = new CheckFailures();
       checkSettings(own, news);
-      const result = check(ctx, olds, checkDatabaseName(own, news), history, terms.resource);
+      const result = await check(ctx, olds, checkDatabaseName(own, news), history, terms.resource);
       return { ...result, failures: [...(result.failures ?? []), ...(own.result(news).failures ?? [])] };
     },
 
@@ -50,16 +50,16 @@ export function createProvider(ctx: RunContext) {
     async create(given, history) {
       const inputs = await withFormerAdoptions(ctx, given, history);
       await requireSecretTarget(ctx, history);
-      await requireRestorable(ctx, inputs, history);
+      await requireRetainedData(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
         applySettingsAfter(ctx, undefined, checked(ctx, inputs), () => create(ctx, inputs)),
       );
-      await warnOfRetainedData(ctx, inputs, result.outs, history.options.origin);
       return published(ctx, result, inputs);
     },
 
     async update(_id, olds, given, history) {
       const news = await withFormerAdoptions(ctx, given, history);
+      if (olds.bucketId === null) allowResumption(ctx, news, history);
       const result = await store.write(olds, news, history.options, () =>
         updateInStore(ctx, olds, news, (_ctx, current) => {
           // Changed parameters must not repeat the create call, which would recreate a dropped database.

@@ -18,6 +18,9 @@ type Command =
   /** Runs `pulumi state delete`. Without a name, for the bucket whose delete has failed. */
   | { readonly do: "forget"; readonly of: "bucket" | "access"; readonly name?: string }
   | { readonly do: "importNewerState" }
+  /** Sets an entry of `cosi:resumeData`, or without an ID removes it. The URN is complete. */
+  | { readonly do: "resumeData"; readonly urn: string; readonly id?: string }
+  | { readonly do: "startEmpty" }
   /** Adds a move to `cosi:leaveData`. */
   | { readonly do: "leaveData"; readonly old: string; readonly successor: string };
 
@@ -44,13 +47,8 @@ type Edit =
   | { readonly do: "startAnew"; readonly bucketId?: string }
   /** @property of `bucket`, `access`, or the kind of a Kubernetes object. */
   | { readonly do: "chooseName"; readonly of: string; readonly name?: string }
-  /** Sets the names that a renamed resource has lost with its state. */
-  | {
-      readonly do: "restoreNames";
-      readonly resource: string;
-      readonly bucket?: string;
-      readonly secret?: string | undefined;
-    }
+  /** Sets the name of the Secret that a renamed resource has lost with its state. */
+  | { readonly do: "restoreNames"; readonly resource: string; readonly secret: string }
   | { readonly do: "addAlias"; readonly urn: string; readonly former: string; readonly alias: FormerName }
   /** Adds the alias that a revert of a rename needs. A string is a whole URN. */
   | { readonly do: "revertRename"; readonly urn: string; readonly alias: FormerName | string }

@@ -75,8 +75,8 @@ interface DriverCodes {
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
-  /** A new, empty bucket or database was created, but an earlier deployment of this stack retained one under the same resource name, or the name in one of its aliases. Nothing was lost. The warning names it, and the input that [returns to it](inventory.md#after-destroy). */
-  RetainedData: never;
+  /** An entry of `cosi:resumeData` names data that its resource cannot [return to](several-stacks.md#rules-of-an-entry). Nothing was changed. Correct the entry, or remove it with the command in the message. */
+  DataNotResumable: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
   /** The state has an empty name or id, which some drivers would apply to the whole store. Repair the state, or remove the resource with `pulumi state delete`. */
@@ -93,7 +93,7 @@ interface BucketCodes {
   DataProtected: never;
   /** The update would move an application from its bucket or database to a new, empty one. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. */
   DataLeftBehind: never;
-  /** A renamed resource was removed and is declared again, so no state has its generated bucket name or the default name of its Secret. [Set the names](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
+  /** A renamed resource was removed and is declared again, so no state has the default name of its Secret. [Set the name](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
   NameRequired: never;
   /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
   IncompleteReference: never;

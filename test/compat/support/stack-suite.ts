@@ -132,9 +132,17 @@ function describeStack(fixtures: Fixtures, name: StackName, { steps, engine }: E
     it("is destroyed without an update, and retains exactly what the release retains", async () => {
       assert.deepEqual(await run(sandbox, sandbox.stateOf(fixture), "destroy"), []);
       const inventory = await sandbox.inventory();
+      const unwritten = Object.entries(releaseTags).filter(([, version]) => fixtures.isBefore(version));
       assert.deepEqual(
-        fixtures.isBefore("0.4.0") ? inventory.map(withoutRelease) : inventory,
-        expected.afterDestroy,
+        inventory
+          .map((entry) =>
+            withoutTags(
+              entry,
+              unwritten.map(([tag]) => tag),
+            ),
+          )
+          .sort(),
+        expected.afterDestroy.toSorted(),
       );
     });
 
@@ -208,10 +216,18 @@ function flatten(path: string, value: unknown): string[] {
   return [`${path} = ${JSON.stringify(value)}`];
 }
 
-/** Garage's record is part of a key's name. Release 0.3.0 did not note there that a bucket lost its resource. */
-function withoutRelease(entry: string): string {
+/** What a release notes in the record of a retained bucket, and the first version that does. */
+const releaseTags = {
+  ',"cosi-deletion-policy":"Released"': "0.4.0",
+  ',"cosi-resource":"[0-9a-f]{32}"': "0.13.0",
+};
+
+/** Garage's record is part of a key's name. @param tags Patterns of its members. */
+function withoutTags(entry: string, tags: readonly string[]): string {
   return entry.replace(/(?<=cosi_record\/)[\w-]+/, (encoded) => {
     const record = Buffer.from(encoded, "base64url").toString();
-    return Buffer.from(record.replace(',"cosi-deletion-policy":"Released"', "")).toString("base64url");
+    return Buffer.from(tags.reduce((rest, tag) => rest.replace(new RegExp(tag), ""), record)).toString(
+      "base64url",
+    );
   });
 }

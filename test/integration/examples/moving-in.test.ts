@@ -3,7 +3,7 @@ import { Client } from "pg";
 import ts from "typescript";
 import { startPostgres } from "../../../tools/local/postgres";
 import { administratorOf } from "../../../tools/local/stores/administrator";
-import { edited, movingIn, movingInPrograms } from "../../support/docs/moving-in";
+import { edited, movingInPrograms } from "../../support/docs/moving-in";
 import { assertCode } from "../../support/errors";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
@@ -93,16 +93,11 @@ describe("docs/moving-in.md, on a simulated engine", function () {
   });
 
   describe("after a destroy under Retain", () => {
-    const released = "an earlier deployment of this stack retained it";
     const destroy = () => stack.up([], { command: "destroy" });
-
-    function advisedInput(output: string): object {
-      const [, input = "", id] = /To use it again, set (\w+): "(.*?)"/.exec(output) ?? assert.fail(output);
-      return { [input]: id };
-    }
+    const retainedId = (output: string) => /^Retained \w+ (\S+)/m.exec(output)?.[1];
 
     for (const bucketName of [undefined, "shop-photos"]) {
-      it(`the printed input returns to a bucket with a ${bucketName ? "fixed" : "generated"} name`, async () => {
+      it(`existingBucketId returns to a bucket with a ${bucketName ? "fixed" : "generated"} name`, async () => {
         const photos = (args: object) => [
           { type: "AppBucket", name: "photos", args: { namespace, driver, ...args } },
         ];
@@ -110,22 +105,12 @@ describe("docs/moving-in.md, on a simulated engine", function () {
         const { BUCKET_NAME: bucket = "" } = await secret();
         await stack.store().seed(bucket);
         const output = await destroy();
-        if (bucketName !== undefined) {
-          const [line = "?"] = movingIn.blocks("text");
-          assert.ok(output.includes(line.trim().replace(/https:\S+/, stack.store().server.endpoint)), output);
-          assertCode(
-            await stack.failingUp(photos({ bucketName })),
-            "BucketAlreadyExists",
-            released,
-            "existingBucketId",
-          );
-        }
-        await stack.up(photos(advisedInput(output)));
+        await stack.up(photos({ existingBucketId: retainedId(output) }));
         await assertReadsData(bucket);
       });
     }
 
-    it("the printed input returns a claim to its bucket", async () => {
+    it("a static Bucket returns a claim to its bucket", async () => {
       const declared = (kind: string, name: string, args: object) => ({
         type: `objectstorage.${kind}`,
         name,
@@ -148,8 +133,7 @@ describe("docs/moving-in.md, on a simulated engine", function () {
       ]);
       const { BUCKET_NAME: bucket = "" } = await secret();
       await stack.store().seed(bucket);
-      const [, existingBucketId] =
-        /set existingBucketId of a static Bucket to "(.*?)"/.exec(await destroy()) ?? [];
+      const existingBucketId = retainedId(await destroy());
       await stack.up([
         declared("BucketClass", "gold", { driver }),
         declared("Bucket", "static", {
@@ -162,7 +146,7 @@ describe("docs/moving-in.md, on a simulated engine", function () {
       await assertReadsData(bucket);
     });
 
-    it("the printed input returns to a database, whose component adopts a Secret", async () => {
+    it("existingDeploymentId returns to a database, whose component adopts a Secret", async () => {
       const server = await startPostgres();
       const args = {
         command: ["deployment-driver-postgres"],
@@ -188,11 +172,10 @@ describe("docs/moving-in.md, on a simulated engine", function () {
         await query("CREATE TABLE orders AS SELECT 7 AS id");
         const output = await destroy();
         assert.deepEqual(await secret("orders"), original);
-        assert.match(output, /"orders" instead of databaseName\./);
         const taken = await stack.failingUp(named);
-        assertCode(taken, "BucketAlreadyExists", released, "existingDeploymentId");
+        assertCode(taken, "DataLeftBehind", "requests the name of its retained database");
         assert.doesNotMatch(taken, /takeOwnershipFrom/);
-        await stack.up(program({ ...inputs, ...advisedInput(output) }));
+        await stack.up(program({ ...inputs, existingDeploymentId: retainedId(output) }));
         assert.deepEqual(await query("SELECT id FROM orders"), [{ id: 7 }]);
       } finally {
         await server.stop();

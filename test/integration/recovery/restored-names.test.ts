@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { Client } from "pg";
 import { startPostgres } from "../../../tools/local/postgres";
+import type { ErrorCode } from "../../../provider/util/errors";
+import { printedEntries } from "../../support/resume-data";
 import { assertCode } from "../../support/errors";
 import type { Declaration } from "../../support/sequences/executors/executor";
 import { useSimulatedStack } from "../../support/simulated-stack";
@@ -28,16 +30,19 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
   }
 
   /** Expects the revert to fail without a change, and applies the inputs of its error. */
-  async function revertAsAdvised(program: Program, args: object = {}): Promise<object> {
+  async function revertAsAdvised(
+    program: Program,
+    args: object = {},
+    code: ErrorCode = "NameRequired",
+  ): Promise<object> {
     const before = await contents();
     const output = await stack.failingUp(program("second", args, alias), { skipPreview: true });
-    assertCode(output, "NameRequired");
+    assertCode(output, code);
     assert.deepEqual(await contents(), before);
-    const [, advice = ""] = /, set (.*?)\. /.exec(output) ?? [];
-    const inputs = Object.fromEntries(
-      [...advice.matchAll(/(\w+): "(.*?)"/g)].map(([, key = "", value]) => [key, value]),
-    );
-    await stack.up(program("second", { ...args, ...inputs }, alias));
+    const [, secretName] = /, set secretName: "(.*?)"\. /.exec(output) ?? [];
+    const inputs = secretName === undefined ? {} : { secretName };
+    const resumeData = code === "DataLeftBehind" ? printedEntries(output) : undefined;
+    await stack.up(program("second", { ...args, ...inputs }, alias), { resumeData });
     return inputs;
   }
 
@@ -45,8 +50,9 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
     it(`returns an AppBucket with a ${title} name to its bucket and its Secret`, async () => {
       await rename(appBucket(given));
       const { BUCKET_NAME: bucket } = (await secret("first")) ?? {};
+      await stack.store().seed(bucket ?? "");
       await stack.up([]);
-      await revertAsAdvised(appBucket(given));
+      await revertAsAdvised(appBucket(given), {}, title === "fixed" ? "NameRequired" : "DataLeftBehind");
       assert.deepEqual([...(await stack.secrets()).keys()], [`${namespace}/first`]);
       assert.equal((await secret("first"))?.["BUCKET_NAME"], bucket);
     });
@@ -118,8 +124,11 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
     ];
     await stack.up([bucket()]);
     await stack.up(wrapped("second"));
-    const [, name] = /Retained bucket (\S+)/.exec(await stack.up([])) ?? [];
-    assert.deepEqual(await revertAsAdvised(wrapped), { name });
+    const buckets = await stack.store().buckets();
+    await stack.store().seed(buckets[0] ?? "");
+    await stack.up([]);
+    assert.deepEqual(await revertAsAdvised(wrapped, {}, "DataLeftBehind"), {});
+    assert.deepEqual(await stack.store().buckets(), buckets);
   });
 
   it("returns an AppDatabase to its tables", async () => {
@@ -142,7 +151,7 @@ describe("the revert of a renamed resource's removal, on a simulated engine [DAT
       await rename(database);
       await query("CREATE TABLE orders AS SELECT 7 AS id");
       await stack.up([postgres]);
-      await revertAsAdvised(database);
+      await revertAsAdvised(database, {}, "DataLeftBehind");
       assert.deepEqual(await query("SELECT id FROM orders"), [{ id: 7 }]);
     } finally {
       await server.stop();

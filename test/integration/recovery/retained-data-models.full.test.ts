@@ -24,7 +24,7 @@ const models = [
     contract: "cosi-2020-02",
     driverName: "s3.pulumi-cosi.dev",
     created: februaryProgram("gold", ""),
-    advice: /give the Bucket a new BucketClass whose bucketIdentifier has (.+)\. Then/,
+    advice: /give the Bucket a new BucketClass whose bucketIdentifier has (.+?)\. Make that edit/,
     returned: (name: string) => februaryProgram("old", `bucketIdentifier: { ${name} }`),
   },
 ] as const;
@@ -63,6 +63,11 @@ describe("the way back to retained data after destroy, in the other claim models
       { ...server.variables, ...cluster.variables },
     );
 
+  function asAdministrator(id: string) {
+    const { S3_DRIVER_S3_ENDPOINT: endpoint = "" } = server.variables;
+    return { ...server.variables, S3_ENDPOINT_URL: endpoint, BUCKET_NAME: id };
+  }
+
   describe("for an ObjectBucketClaim", () => {
     const program = (claim: string) => `
         const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
@@ -74,11 +79,6 @@ describe("the way back to retained data after destroy, in the other claim models
         (await cluster.secrets()).get("staging/shop") ?? {};
       const secret = { ...asAdministrator(id), AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY };
       assert.ok(await bucket.hasData(secret));
-    }
-
-    function asAdministrator(id: string) {
-      const { S3_DRIVER_S3_ENDPOINT: endpoint = "" } = server.variables;
-      return { ...server.variables, S3_ENDPOINT_URL: endpoint, BUCKET_NAME: id };
     }
 
     async function destroyedWithData(source: string): Promise<[ScriptStack, string]> {
@@ -95,24 +95,13 @@ describe("the way back to retained data after destroy, in the other claim models
     });
 
     const named = 'storageClass, bucketName: "orders"';
-    it("works with a bucketName", async () => {
+    it("adopts its bucketName without an entry", async () => {
       const [stack, id] = await destroyedWithData(program(named));
-      const error = await stack.fails(program(named));
-      assert.match(error, /this stack retained it/);
-      assert.match(error, /set onExistingBucket to "adopt"/);
-      await stack.up(program(`${named}, onExistingBucket: "adopt"`));
-      await assertHasData(id);
-      await stack.destroy();
-    });
-
-    it("works with a generated name", async () => {
-      const generated = program('storageClass, generateBucketName: "shop"');
-      const [stack, id] = await destroyedWithData(generated);
-      const inputs = advised(
-        await stack.up(generated),
-        /\[RetainedData\].* set (bucketName: .+) on the claim, and remove any generateBucketName\. Then/,
+      assert.match(
+        await stack.fails(program(named)),
+        /\[DataLeftBehind\] .* requests the name of its retained/,
       );
-      await stack.up(program(`storageClass, ${inputs.replace(" and ", ", ")}`));
+      await stack.up(program(`${named}, onExistingBucket: "adopt"`));
       await assertHasData(id);
       await stack.destroy();
     });
@@ -132,14 +121,15 @@ describe("the way back to retained data after destroy, in the other claim models
   });
 
   for (const { contract, driverName, created, advice, returned } of models) {
-    it(`works as the warning says in ${contract}`, async () => {
+    it(`works as the stop says in ${contract}`, async () => {
       const stack = await scriptStack(contract, { contract, driverName });
       await stack.up(created);
       const id = String(await stack.ids());
+      await bucket.write(asAdministrator(id));
       await stack.destroy();
       // As in a new cluster. Only cosi-2020-07 retains this object.
       await cluster.request("DELETE", "/apis/cosi.io/v1alpha1/buckets/bucket-photos-staging");
-      const name = advised(await stack.up(created), advice);
+      const name = advised(await stack.fails(created), advice);
       assert.equal(name, `bucketName: "${id}"`);
       await stack.up(returned(name));
       await stack.destroy();

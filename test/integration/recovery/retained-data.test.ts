@@ -3,6 +3,8 @@ import { once } from "node:events";
 import { createServer, request as forward } from "node:http";
 import type { AddressInfo } from "node:net";
 import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
+import { printedMove } from "../../support/leave-data";
+import { printedEntries, withoutPrintedEntry } from "../../support/resume-data";
 import { AppStack } from "../../support/recovery/advice/app-stack";
 import {
   bucketClaim,
@@ -11,7 +13,7 @@ import {
   objectBucketClaim,
 } from "../../support/recovery/advice/claim-moves";
 import { advised, ScriptStack } from "../../support/recovery/advice/script-stack";
-import { bucket, database, type Kind, type Server } from "../../support/recovery/advice/servers";
+import { bucket, database, request, type Kind, type Server } from "../../support/recovery/advice/servers";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import type { TestCluster } from "../../support/sequences/stores/test-cluster";
@@ -20,7 +22,7 @@ import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 const destroy = { command: "destroy" } as const;
 
-describe("the way back to retained data after destroy or a move", function () {
+describe("the way back to retained data after destroy or a move [DATA-020]", function () {
   this.timeout(180_000);
   const stops: (() => unknown)[] = [];
   let executor: Executor, cluster: TestCluster, server: Server;
@@ -55,59 +57,190 @@ describe("the way back to retained data after destroy or a move", function () {
       for (const account of await server.accounts()) await server.deleteAccount(account);
     });
 
-    it(`names the input that returns an ${kind.type} with a generated name, and adopts nothing`, async () => {
-      const app = await appStack("staging");
-      await app.deploy({});
+    /** A stack whose destroy has retained data, with the entry that the destroy has printed. */
+    async function destroyed(args: object = {}, name = "staging") {
+      const app = await appStack(name);
+      const id = await app.deploy(args);
+      return { app, id, resumeData: printedEntries(await app.up(null, destroy)) };
+    }
+    const stopOf = (app: AppStack, args: object, options = {}) =>
+      app.fails(args, "DataLeftBehind", /(.*DataLeftBehind.*)/, options);
+
+    it(`stops a rebuilt ${kind.type}, and the entry returns it to its data through a rotation and --replace`, async () => {
+      const { app, id, resumeData } = await destroyed();
+      assert.deepEqual(printedEntries(await stopOf(app, {})), resumeData);
+      await app.assertRemoved(id);
+      // An entry wins over startEmpty.
+      await app.up({}, { resumeData, startEmpty: "true" });
+      const rotated = { rotation: { trigger: "1" } };
+      await app.up(rotated, { resumeData });
+      await app.up(rotated, { resumeData, replace: kind.dataUrn });
+      await app.assertApplication("has its data");
+      const secret = await app.secret();
+      await app.up(rotated);
+      assert.deepEqual([await app.secret(), await server.ids()], [secret, [id]]);
+    });
+
+    it(`lets an ${kind.type} start empty once, or in every rebuild, and passes retained data that is empty`, async () => {
+      const { app, id } = await destroyed();
+      const error = await stopOf(app, {});
+      assert.match(error, /`pulumi config set cosi:startEmpty true --stack organization\/program\/staging`/);
+      const leaveData = printedMove(error);
+      await app.up({}, { leaveData });
       await app.up(null, destroy);
-      const [, input = "", id] =
-        /\[RetainedData\] It is new and empty.* set (\w+): "(.+)"/.exec(await app.up({})) ?? [];
+      const second = await app.deploy({}, { leaveData });
+      assert.notEqual(second, id);
+      await app.up(null, destroy);
+      assert.deepEqual(Object.values(printedEntries(await stopOf(app, {}, { leaveData }))), [second]);
+      await app.up({}, { startEmpty: "true" });
       await app.assertApplication("is empty");
-      await app.up({ [input]: id });
+    });
+
+    it(`returns an ${kind.type} to its data if the result of the create is lost`, async () => {
+      const { app, id, resumeData } = await destroyed();
+      const { engine } = app;
+      await app.fails({}, "DriverCallFailed", /stays in the state/, {
+        resumeData,
+        outage: { at: 1, losesReply: true },
+      });
+      await app.up({}, { resumeData });
       await app.assertApplication("has its data");
+      assert.ok((await engine.state()).every(({ isComplete }) => isComplete));
+      assert.deepEqual(await server.ids(), [id]);
     });
 
-    it(`finds the data of an ${kind.type} and of a core resource under the names in their aliases`, async () => {
-      const stack = await scriptStack("staging", kind);
-      const program = (app: string, core: string) => `
-        new cosi.${kind.type}("${app}", { namespace, driver }, { aliases: [{ name: "shop.1" }] });
-        new cosi.${kind === bucket ? "Bucket" : "Deployment"}("${core}", { driver }, { aliases: [{ name: "logs" }] });`;
-      await stack.up(program("shop.1", "logs"));
-      const ids = await server.ids();
-      await stack.up(program("storefront", "events"));
-      await stack.destroy();
-      const output = await stack.up(program("storefront", "events"));
-      assert.deepEqual(output.match(/(?<=\[RetainedData\].* retained the \w+ )[^.]+/g)?.sort(), ids.sort());
-    });
-
-    it(`says that this stack retained the explicit name of an ${kind.type}`, async () => {
-      const [app, other] = [await appStack("staging"), await appStack("production")];
+    it(`needs the entry for the fixed name of an ${kind.type} even if it is empty, and for no other stack`, async () => {
       const named = { [kind.nameInput]: "orders" };
-      await app.deploy(named);
-      await app.up(null, destroy);
-      await other.fails(named, "BucketAlreadyExists", /another owner.* stack "\S+\/staging" released it/);
-      const advice =
-        /because an earlier deployment of this stack retained it\. .* with (existing\w+) instead/;
-      await app.up({ [await app.fails(named, "BucketAlreadyExists", advice)]: "orders" });
+      const { app, resumeData } = await destroyed(named);
+      await server.empty("orders");
+      const other = await appStack("production");
+      await other.fails(named, "BucketAlreadyExists", /another owner.* stack "\S+\/staging" released it/, {
+        resumeData,
+      });
+      const error = await stopOf(app, named, { startEmpty: "true" });
+      assert.match(error, new RegExp(`choose another ${kind.nameInput}`));
+      assert.doesNotMatch(error, /startEmpty|leaveData/);
+      assert.deepEqual(printedEntries(error), resumeData);
+      await app.fails({ [kind.nameInput]: "invoices" }, "DataNotResumable", /requests the name invoices/, {
+        resumeData,
+        previewOnly: true,
+      });
+      await app.up(named, { resumeData });
+      assert.equal(await app.id(), "orders");
+    });
+
+    it(`rejects an entry for data that is gone, adopted or another stack's, and an ${kind.type} goes on without it`, async () => {
+      const { app, id, resumeData } = await destroyed();
+      const [urn = ""] = Object.keys(resumeData);
+      const production = await appStack("production");
+      const other = await production.deploy({});
+      const rejects = (entry: string, cause: string, args = {}) =>
+        app.fails(args, "DataNotResumable", new RegExp(`(${cause}.*)`), { resumeData: { [urn]: entry } });
+      await rejects(other, 'its owner is "\\w+" .*stack=production.* it was not released');
+      await production.up(null, destroy);
+      await rejects(other, "stack=production.* another resource has released it");
+      await rejects(id, `adopts ${id}`, { [kind.existingId]: id });
+      await server.delete(id);
+      const error = await rejects(id, `the store has no such ${kind.noun}`);
+      assert.deepEqual(await server.ids(), [other]);
+      await app.up({}, { resumeData: withoutPrintedEntry(resumeData, error) });
+      await app.assertApplication("is empty");
+    });
+
+    it(`keeps the resumed data of an ${kind.type} under Delete, and the entry serves the next rebuild`, async () => {
+      const { app, resumeData } = await destroyed();
+      await app.up(kind.purged, { resumeData });
+      assert.deepEqual(printedEntries(await app.up(null, destroy)), resumeData);
+      await app.up({ ...kind.purged, protectData: false }, { resumeData });
       await app.assertApplication("has its data");
+      await app.up(null, destroy);
+      await app.assertRemoved();
+    });
+
+    it(`finds the data of a renamed ${kind.type} by its last name, and accepts an entry for an alias`, async () => {
+      const app = await appStack("staging");
+      await app.deploy({}, { name: "first" });
+      await app.up({}, { name: "second", aliases: ["first"] });
+      await app.up(null, destroy);
+      const resumeData = printedEntries(await stopOf(app, {}, { name: "second" }));
+      await app.up({ secretName: "third" }, { name: "third", aliases: ["second"], resumeData });
+      await app.assertApplication("has its data");
+    });
+
+    it(`finds the data of an ${kind.type} by its origin if the release could not read the state`, async () => {
+      const app = await appStack("staging");
+      const id = await app.deploy({});
+      assert.match(await app.up(null, { ...destroy, exportFails: true }), /apply to this stack only/);
+      const error = await stopOf(app, {}, { name: "store", aliases: ["shop"] });
+      assert.match(error, new RegExp(`${id} \\(created as project=program/stack=staging/\\S*name=shop\\)`));
+      await app.up(
+        { secretName: "shop" },
+        { name: "store", aliases: ["shop"], resumeData: printedEntries(error) },
+      );
+      await app.assertApplication("has its data");
+    });
+
+    it(`adopts the retained data of an ${kind.type} without an entry, and offers no way back to data that it adopts`, async () => {
+      const app = await appStack("staging");
+      const id = await app.deploy({});
+      assert.doesNotMatch(await app.up({ [kind.existingId]: id }), /To use it again/);
+      assert.match(
+        await app.up(null, destroy),
+        new RegExp(`To use it again, set ${kind.existingId}: "${id}"\\. .*this stack only`),
+      );
+      await app.up({ [kind.existingId]: id });
+      await app.assertApplication("has its data");
+    });
+  }
+
+  function ofClaim(model: typeof bucketClaim): void {
+    const { kind } = model;
+    const login = async () => model.login((await cluster.secrets()).get("staging/shop") ?? {});
+
+    it(`returns a ${model.title} that is declared again to its data, also after a wrong entry`, async () => {
+      const program = (policy: string) => model.program("staging", `${model.policyInput}: "${policy}"`);
+      const stack = await scriptStack("staging", kind);
+      await stack.up(program("Retain"));
+      await kind.write(await login());
+      const ids = await server.ids();
+      const resumeData = printedEntries(await stack.up(""));
+      assert.deepEqual(printedEntries(await stack.fails(program("Retain"))), resumeData);
+      const wrong = Object.fromEntries(Object.keys(resumeData).map((urn) => [urn, "mistyped"]));
+      const error = await stack.fails(program("Retain"), { resumeData: wrong });
+      assert.match(
+        await stack.fails(program("Retain"), { resumeData: withoutPrintedEntry(wrong, error) }),
+        /DataLeftBehind/,
+      );
+      await stack.up(program("Retain"), { resumeData });
+      const resumed = await login();
+      await stack.up(program("Retain"), { refresh: true });
+      assert.deepEqual(await login(), resumed);
+      await stack.destroy();
+      await stack.up(program("Delete"), { resumeData });
+      assert.ok(await kind.hasData(await login()));
+      await stack.destroy();
+      assert.deepEqual(await server.ids(), ids);
     });
   }
 
   describe("on MinIO", () => {
     ofApp(bucket);
+    ofClaim(bucketClaim);
+    ofClaim(objectBucketClaim);
     describeMoves(bucketClaim, moves);
     describeMoves(objectBucketClaim, moves);
 
-    /** The requests that reach the store through a proxy, which can deny the listing. */
+    /** The requests that reach the store through a proxy, which can reject some of them. */
     const requests: string[] = [];
     const isListing = (request: string) => /^GET \/(\?|$)/.test(request);
-    let deniesListing = false;
+    let rejection: { applies: (request: string) => boolean; status: number; code: string } | undefined;
     before(async () => {
       const { S3_DRIVER_S3_ENDPOINT: store = "" } = server.variables;
       const proxy = createServer({ keepAliveTimeout: 0 }, (incoming, response) => {
         const { method = "", url = "", headers } = incoming;
         requests.push(`${method} ${url}`);
-        if (deniesListing && isListing(`${method} ${url}`)) {
-          response.writeHead(403).end("<Error><Code>AccessDenied</Code></Error>");
+        if (rejection?.applies(`${method} ${url}`)) {
+          response.writeHead(rejection.status).end(`<Error><Code>${rejection.code}</Code></Error>`);
           return;
         }
         const sent = forward(store + url, { method, headers, agent: false }, (reply) =>
@@ -123,47 +256,150 @@ describe("the way back to retained data after destroy or a move", function () {
       server = { ...server, variables: { ...server.variables, S3_DRIVER_S3_ENDPOINT: endpoint } };
     });
     afterEach(() => {
-      deniesListing = false;
+      rejection = undefined;
     });
 
     const buckets = (...names: string[]) =>
       names.map((name) => `new cosi.Bucket("${name}", { driver });`).join("\n");
 
-    it("lists the store once, reads only likely names, and ignores other stacks and resources", async () => {
-      const [stack, other] = [await scriptStack("staging"), await scriptStack("production")];
-      await stack.up(buckets("photos", "Films", "logs"));
-      const ids = (await stack.ids()).map(String);
-      const [photos = "", logs = ""] = ["photos", "logs"].map((name) =>
-        ids.find((id) => id.startsWith(name)),
-      );
-      await other.up(buckets("photos"));
-      await stack.destroy();
-      await other.destroy();
+    async function seedAll(): Promise<string[]> {
+      const ids = await server.ids();
+      const { S3_DRIVER_S3_ENDPOINT: endpoint = "" } = server.variables;
+      for (const id of ids)
+        await bucket.write({ ...server.variables, S3_ENDPOINT_URL: endpoint, BUCKET_NAME: id });
+      return ids;
+    }
+    async function destroyedStack(program: string, name = "staging") {
+      const stack = await scriptStack(name);
+      await stack.up(program);
+      await seedAll();
+      return { stack, resumeData: printedEntries(await stack.destroy()) };
+    }
 
+    it("lists the store once, reads each record once, and looks only into the resource's own data", async () => {
+      const { resumeData: others } = await destroyedStack(buckets("photos"), "production");
+      const { stack, resumeData } = await destroyedStack(buckets("photos", "logs"));
+      const own = Object.values(resumeData).find((id) => id.startsWith("photos")) ?? "";
+      const leaveData = printedMove(await stack.fails(buckets("photos")));
+      await server.empty(own);
       requests.length = 0;
-      const output = await stack.up(buckets("photos", "films"));
-      assert.deepEqual(output.match(/(?<=\[RetainedData\].* retained the )[^.]+/g), [`bucket ${photos}`]);
+      await stack.up(buckets("photos", "films", "books"));
       assert.equal(requests.filter(isListing).length, 1);
-      assert.ok(!requests.some((request) => request.includes(logs)));
+      for (const id of [...Object.values(others), ...Object.values(resumeData)]) {
+        const queries = requests.filter((request) => request.includes(id));
+        assert.equal(queries.filter((query) => query.includes("tagging")).length, 1);
+        assert.equal(queries.length > 1, id === own, queries.join());
+      }
 
       requests.length = 0;
-      await stack.up(buckets("photos", "films", "logs"));
-      assert.deepEqual(requests.filter(isListing), [], "the Driver is not new");
+      const onExport = () => assert.fail("the state was read");
+      await stack.up(buckets("photos", "films", "books"), { leaveData, resumeData, onExport });
+      assert.deepEqual(requests, []);
+    });
 
-      await stack.destroy();
-      assert.match(
-        await stack.up(buckets("photos")),
-        /retained the buckets photos-\w+, photos-\w+\. .*<one of them>/,
+    it("passes a removal's revert and --replace although the resource has older data", async () => {
+      const { stack } = await destroyedStack(buckets("photos"));
+      await stack.up(buckets("photos"), { startEmpty: "true" });
+      const ids = await stack.ids();
+      await stack.up("");
+      await stack.up(buckets("photos"));
+      await stack.up(buckets("photos"), { replace: "Bucket::photos" });
+      assert.deepEqual(await stack.ids(), ids);
+    });
+
+    it("gives a replacement with other parameters a new bucket, although the resource has an entry", async () => {
+      const { stack, resumeData } = await destroyedStack(buckets("photos"));
+      await stack.up(buckets("photos"), { resumeData });
+      const changed = 'new cosi.Bucket("photos", { driver, parameters: { versioning: "true" } });';
+      const leaveData = printedMove(await stack.fails(changed, { resumeData }));
+      assert.doesNotMatch(await stack.up(changed, { resumeData, leaveData }), /resumeData/);
+      assert.notDeepEqual(await stack.ids(), Object.values(resumeData));
+    });
+
+    it("gives a child of another type of component, and a stack with a similar name, their own data", async () => {
+      const child = (type: string) => `
+        const { ComponentResource } = require("@pulumi/pulumi");
+        new cosi.Bucket("data", { driver }, { parent: new ComponentResource("acme:index:${type}", "shop") });`;
+      const long = "review-of-the-branch-that-has-a-very-long-name-";
+      const { stack, resumeData } = await destroyedStack(child("Shop"), `${long}1`);
+      const similar = await scriptStack(`${long}2`);
+      await similar.up(child("Shop"), { resumeData });
+      await stack.up(child("Blog"), { resumeData });
+      assert.equal(
+        new Set([...(await similar.ids()), ...(await stack.ids()), ...Object.values(resumeData)]).size,
+        3,
       );
     });
 
-    it("creates the buckets if the store cannot be listed", async () => {
-      const stack = await scriptStack("staging");
-      requests.length = 0;
-      deniesListing = true;
-      assert.equal(await stack.up(buckets("photos", "films")), "");
-      assert.equal(requests.filter(isListing).length, 1);
-      assert.equal((await server.ids()).length, 2);
+    it("resumes a bucket that another stack has adopted, but not one that it has taken over", async () => {
+      const { stack, resumeData } = await destroyedStack(buckets("photos"));
+      const [id] = Object.values(resumeData);
+      const other = await scriptStack("production");
+      const adopter = (more = "") =>
+        `new cosi.Bucket("reader", { driver, existingBucketId: "${id}", ${more} });`;
+      await other.up(adopter());
+      await stack.up(buckets("photos"), { resumeData });
+      await stack.destroy();
+      const owner = advised(await other.fails(adopter('takeOwnershipFrom: "none"')), /its owner is ("\w+")/i);
+      await other.up(adopter(`takeOwnershipFrom: ${owner}`));
+      assert.match(
+        await stack.fails(buckets("photos"), { resumeData }),
+        /\[DataNotResumable\] .* its owner is "\w+" .*stack=production/,
+      );
+    });
+
+    it("rejects an entry for a bucket without a record or of another resource, and a value that it does not understand", async () => {
+      const { stack, resumeData } = await destroyedStack(buckets("photos"));
+      const [urn = ""] = Object.keys(resumeData);
+      await stack.up(buckets("logs"));
+      const [logs] = await stack.ids();
+      const program = buckets("logs", "photos");
+      assert.match(
+        await stack.fails(program, { resumeData: { [urn]: String(logs) }, previewOnly: true }),
+        /\[DataNotResumable\] .* Bucket logs of this stack has that data/,
+      );
+      const { S3_DRIVER_S3_ENDPOINT: endpoint = "" } = server.variables;
+      await request({ ...server.variables, S3_ENDPOINT_URL: endpoint, BUCKET_NAME: "foreign" }, "PUT", "");
+      assert.match(
+        await stack.fails(program, { resumeData: { [urn]: "foreign" } }),
+        /\[DataNotResumable\] .* no ownership record/,
+      );
+      assert.match(
+        await stack.fails(program, { startEmpty: "yes", previewOnly: true }),
+        /\[InvalidArgument\] .*cosi:startEmpty is not true or false/,
+      );
+    });
+
+    for (const [status, code] of [
+      [403, "AccessDenied"],
+      [501, "NotImplemented"],
+    ] as const) {
+      it(`warns once and goes on if the store answers the listing with ${code}, and still follows an entry`, async () => {
+        const { stack, resumeData } = await destroyedStack(buckets("photos"));
+        rejection = { applies: isListing, status, code };
+        const output = await stack.up(buckets("photos", "films", "books"), { resumeData });
+        assert.equal(output.match(/warning: .*\[DataLeftBehind\] The store does not list/g)?.length, 1);
+        assert.equal((await server.ids()).length, 3);
+      });
+    }
+
+    it("stops if a record or the contents cannot be read, and startEmpty goes on", async () => {
+      const { stack, resumeData } = await destroyedStack(buckets("photos"));
+      const [id = ""] = Object.values(resumeData);
+      await server.empty(id);
+      rejection = {
+        applies: (sent) => sent.includes(`${id}/?`) && !sent.includes("tagging"),
+        status: 403,
+        code: "AccessDenied",
+      };
+      assert.deepEqual(printedEntries(await stack.fails(buckets("photos"))), resumeData);
+      rejection = { applies: (sent) => sent.includes(id), status: 400, code: "InvalidRequest" };
+      assert.match(
+        await stack.fails(buckets("photos")),
+        /unknown whether the store has a retained bucket of it\. .*repeat the command\. .*cosi:startEmpty true/,
+      );
+      assert.deepEqual(await server.ids(), [id]);
+      await stack.up(buckets("photos"), { startEmpty: "true" });
     });
 
     it("is listed by inventory, with the variables that its error asks for", async () => {
@@ -178,15 +414,14 @@ describe("the way back to retained data after destroy or a move", function () {
     });
 
     describe("for a BucketClaim", () => {
-      const program = (claim: string, { staticBucket = "", access = "", ofClass = "bucketClass" } = {}) => `
-        const { Bucket, BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
+      const program = (claim: string) => `
+        const { BucketAccess, BucketAccessClass, BucketClaim, BucketClass } = cosi.objectstorage;
         const protocols = ["S3"];
         const bucketClass = new BucketClass("gold", { driver });
         const bucketAccessClass = new BucketAccessClass("keys", { driver, authenticationType: "Key" });
-        ${staticBucket && `const existingBucket = new Bucket("old", { ${ofClass}, protocols, ${staticBucket} });`}
         const bucketClaim = new BucketClaim("shop", { namespace, protocols, ${claim} });
         new BucketAccess("shop", {
-          namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "shop", extraKeys: ["aws-environment"], ${access}
+          namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "shop", extraKeys: ["aws-environment"]
         });`;
 
       /** What an application knows that reads only `BucketInfo`. */
@@ -203,87 +438,56 @@ describe("the way back to retained data after destroy or a move", function () {
       it("works with a bucketName, and BucketInfo names the real bucket", async () => {
         const named = program('bucketClass, bucketName: "orders"');
         const stack = await destroyedWithData(named);
-        const access = advised(
-          await stack.fails(named),
-          /this stack retained it\..* static Bucket with existingBucketId, whose own name must differ from the bucket's\. .* as existingBucket, without the class and bucketName, and set (.+) on the claim's accesses/,
-        );
-        const existing = (name: string) =>
-          program("existingBucket", { staticBucket: `name: "${name}", existingBucketId: "orders"`, access });
-        const conflict = await stack.fails(existing("orders"));
-        assert.match(
-          conflict,
-          /\[ForeignObject\].* Choose another name for "cosi:objectstorage:Bucket::old"/,
-        );
-        assert.doesNotMatch(await stack.up(existing("kept")), /warning/);
+        await stack.up(named, { resumeData: printedEntries(await stack.fails(named)) });
         assert.ok(await bucket.hasData(await bucketInfo()));
       });
 
       it("works with another stack's class", async () => {
         await (await scriptStack("platform")).up('new cosi.objectstorage.BucketClass("shared", { driver });');
-        const ofClass = 'driver, bucketClassName: "shared"';
-        const stack = await destroyedWithData(program(ofClass));
-        const staticBucket = advised(
-          await stack.up(program(ofClass)),
-          /static Bucket with (.+), and pass it .* class name, and any driver, to the static Bucket, and repeat its protocols/,
-        ).replace(" and ", ", ");
-        await stack.up(program("existingBucket", { staticBucket, ofClass }));
+        const source = program('driver, bucketClassName: "shared"');
+        const stack = await destroyedWithData(source);
+        await stack.up(source, { resumeData: printedEntries(await stack.fails(source)) });
         assert.ok(await bucket.hasData(await bucketInfo()));
       });
 
-      it("works with a generated name", async () => {
-        const stack = await destroyedWithData(program("bucketClass"));
-        const staticBucket = advised(
-          await stack.up(program("bucketClass")),
-          /\[RetainedData\].* static Bucket with (.+), and pass it to the BucketClaim as existingBucket, without the class/,
-        ).replace(" and ", ", ");
-        await stack.up(program("existingBucket", { staticBucket }));
-        assert.ok(await bucket.hasData(await bucketInfo()));
+      it("starts empty as the error says, with a generated name or with another bucketName", async () => {
+        const stack = await destroyedWithData(program('bucketClass, bucketName: "orders"'));
+        const leaveData = printedMove(await stack.fails(program('bucketClass, bucketName: "orders"')));
+        await stack.up(program('bucketClass, bucketName: "invoices"'), { leaveData });
+        await bucket.write(await bucketInfo());
+        await stack.destroy();
+        const more = printedMove(await stack.fails(program("bucketClass"), { leaveData }));
+        await stack.up(program("bucketClass"), { leaveData: { ...leaveData, ...more } });
+        assert.equal(await bucket.hasData(await bucketInfo()), false);
       });
     });
   });
 
   describe("on PostgreSQL", () => {
     ofApp(database);
+    ofClaim(deploymentRequest);
     describeMoves(deploymentRequest, moves);
 
-    it("works for a renamed DeploymentRequest with another stack's class", async () => {
-      await (
-        await scriptStack("platform", database)
-      ).up('new cosi.deployment.DeploymentClass("shared", { driver });');
-      const ofClass = 'driver, deploymentClassName: "shared"';
-      const program = (name: string, request: string) =>
-        `new cosi.deployment.DeploymentRequest("${name}", { namespace, ${request} }, { aliases: [{ name: "a" }] });`;
-      const stack = await scriptStack("staging", database);
-      await stack.up(program("a", ofClass));
-      const ids = await stack.ids();
-      await stack.destroy();
-      const inputs = advised(
-        await stack.up(program("b", ofClass)),
-        /static Deployment with (.+), and pass it .* class name, and any driver, to the static Deployment/,
-      ).replace(" and ", ", ");
-      await stack.up(
-        program("b", `existingDeployment: new cosi.deployment.Deployment("old", { ${ofClass}, ${inputs} })`),
+    it("recognizes the driver under another name and command", async () => {
+      const driver = {
+        ...database.driver,
+        command: [process.execPath, require.resolve("../../../dist/drivers/postgres/main.js")],
+        environment: { POSTGRES_DRIVER_NAME: "db.example.com" },
+      };
+      const app = new AppStack(
+        { ...database, driver },
+        await executor.createStack("staging"),
+        "staging",
+        server,
+        cluster,
       );
-      assert.deepEqual(await stack.ids(), ids);
-    });
-
-    it("works for a DeploymentRequest", async () => {
-      const program = (request: string) => `
-        const { Deployment, DeploymentClass, DeploymentRequest } = cosi.deployment;
-        const deploymentClass = new DeploymentClass("databases", { driver });
-        new DeploymentRequest("shop", { namespace, ${request} });`;
-      const stack = await scriptStack("staging", database);
-      await stack.up(program("deploymentClass"));
-      const ids = await stack.ids();
-      await stack.destroy();
-      const inputs = advised(
-        await stack.up(program("deploymentClass")),
-        /\[RetainedData\].* static Deployment with (.+), and pass it to the DeploymentRequest as existingDeployment/,
-      ).replace(" and ", ", ");
-      await stack.up(program(`existingDeployment: new Deployment("old", { deploymentClass, ${inputs} })`));
-      assert.deepEqual(await stack.ids(), ids);
-      // Clearing the cluster leaves DeploymentRequests, and the tests of a move use the same name.
-      await stack.destroy();
+      await app.deploy({});
+      await app.up(null, destroy);
+      await app.up(
+        {},
+        { resumeData: printedEntries(await app.fails({}, "DataLeftBehind", /(To return .*)/)) },
+      );
+      await app.assertApplication("has its data");
     });
   });
 });

@@ -1,11 +1,17 @@
 import assert from "node:assert/strict";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
+import { ExportedState } from "../../../provider/run/stack-state";
+import { dataChoice } from "../../../provider/util/resume-data";
 import { STORE_NAMES, type StoreName } from "../../../tools/local/store";
 import type { LocalStore } from "../../../tools/local/store-access";
 import { administratorOf, type Administrator } from "../../../tools/local/stores/administrator";
 import { iamClient, s3Client } from "../../../tools/local/stores/clients";
 import { refusal, type DriverClient } from "../../drivers/s3/support/driver-client";
+import { Lifecycle } from "../../support/lifecycle";
+import { bucketProvider } from "../../support/providers";
+import { beginRun, closeConnections, ctx } from "../../support/run";
+import { driverReference } from "../../support/settings";
 import { swapRights } from "../../support/stores/account-changes";
 import { FakeAws } from "../../support/stores/aws/fake-aws";
 import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
@@ -72,6 +78,47 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
       await s3Client(grant).putObject({ Bucket: bucket, Key: "seed", Body: "seed" });
       return grant;
     }
+
+    it("finds a released bucket by its resource, and gives it only to that resource [DATA-020]", async () => {
+      const bucket = new Lifecycle(bucketProvider);
+      const urn = (logicalName: string) => `urn:pulumi:staging::shop::cosi:index:Bucket::${logicalName}`;
+      /** Each create has a new Driver, as after a destroy. */
+      function create(seed: string, logicalName: string, id?: string) {
+        beginRun();
+        const entries = JSON.stringify({ [urn(logicalName)]: id });
+        ctx.choices.declare(
+          dataChoice([urn(logicalName)], (key) => (key === "resumeData" ? entries : undefined)),
+        );
+        const reference = driverReference(driver.endpoint, {
+          driverName: "s3.pulumi-cosi.dev",
+          callTimeoutSeconds: 60,
+          seed,
+        });
+        return bucket.create({ driver: reference, logicalName, settings: { emptyOnDelete: true } });
+      }
+      const { id, outputs } = await create("first", "kept");
+      await s3Client(await driver.grant(id, "kept-writer")).putObject({
+        Bucket: id,
+        Key: "seed",
+        Body: "seed",
+      });
+      beginRun();
+      const entry = { urn: urn("kept"), type: "cosi:index:Bucket", id, outputs };
+      ctx.state.readUnconfirmed = () => Promise.resolve(new ExportedState([entry]));
+      await bucket.delete(outputs);
+
+      await assert.rejects(create("second", "kept"), /\[DataLeftBehind\] .*its retained bucket kept-\w+\. /);
+      await assert.rejects(
+        create("second", "other", id),
+        /\[DataNotResumable\] .*another resource has released it/,
+      );
+      const resumed = await create("second", "kept", id);
+      assert.equal(resumed.id, id);
+      const reader = await driver.grant(id, "kept-reader");
+      assert.equal((await s3Client(reader).listObjectsV2({ Bucket: id })).KeyCount, 1);
+      await assert.rejects(create("third", "kept", id), /\[DataNotResumable\] .*it was not released/);
+      await closeConnections();
+    });
 
     it("creates, grants, revokes and deletes idempotently, and leaves nothing", async () => {
       const before = await inventory(admin);

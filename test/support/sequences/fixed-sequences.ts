@@ -1,5 +1,8 @@
 /** Sequences that the few seeds of the tests may not reach. Most of them once violated an invariant. */
 export const fixedSequences: Readonly<Record<string, string>> = {
+  "a rebuild of a renamed AppBucket and a claim, beside another stack": `minio minio
+    production add slot=a app; production up; staging add slot=a app; staging add-claim slot=b access=rw; staging up
+    staging rename slot=a alias; staging rebuild`,
   "another stack took the name of a deleted bucket": `minio minio
     staging add slot=a bucket=logs delete=emptying; staging up; staging admin-delete slot=a
     production add slot=b bucket=logs; production up
@@ -308,6 +311,12 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the removal of a component with an unconfirmed grant for a lost bucket": `minio minio
     staging add slot=a app; staging up; staging admin-delete slot=a; staging rotate slot=a
     staging up-in-outage at=1 lost-reply then=revert; staging remove slot=a; staging up-failing-rollout`,
+  "a rebuild whose first return to the data loses its reply": `minio minio
+    staging add slot=a app; staging add slot=b bucket=photos access=rw; staging up
+    staging rebuild fault=lost-reply at=1; staging rebuild fault=kill at=1`,
+  "the revert of a claim's removal": `minio minio
+    staging add slot=b; staging add-claim slot=a access=rw; staging up
+    staging remove slot=a; staging remove slot=b; staging up-failing-step at=2 of=bucket on=delete then=revert`,
   "a failed destroy that applies a claim's alias, and a destroy without the program": `minio minio
     staging add-claim slot=b; staging toggle-policy slot=b; staging up-twice; staging wrap slot=b alias
     staging destroy run-program; staging destroy`,
@@ -762,7 +771,6 @@ export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
   "a failed second rename of an AppBucket and of a Bucket, and its revert": ["DataProtected"],
   "a failed second rename of an AppBucket with a bucketName, and its revert": ["DataProtected"],
   "a failed second rename of an AppBucketAccess, and its revert": ["DataProtected"],
-  "the failed removal of a renamed AppBucket, and its revert": ["NameRequired"],
   "an alias that is added only after the failed move to a parent": ["DataProtected"],
   "--replace of a renamed bucket that is not empty": ["DriverCallFailed"],
   "the removal of a bucket whose imported state still has emptyOnDelete": ["DriverCallFailed"],

@@ -305,6 +305,12 @@ export function generateSequence(seed: number): Sequence {
   return { backends, steps: [...faults, ...steps] };
 }
 
+/** With every third seed, the staging stack is then destroyed and deployed again. */
+function withRebuild(seed: number, { backends, steps }: Sequence): Sequence {
+  const rebuild = samples(step({ themes: [], avoids: [] }, "staging", "rebuild"), seed, 1);
+  return { backends, steps: seed % 3 === 0 ? [...steps, ...rebuild] : steps };
+}
+
 /** Like {@link generateSequence}, with failures and older states, and only for stores that have a fake. */
 export function generateShortSequence(seed: number): Sequence {
   const variant = variants[Math.floor(seed / seedsPerVariant) % variants.length] ?? [];
@@ -313,7 +319,7 @@ export function generateShortSequence(seed: number): Sequence {
   if (variant.includes("moves")) return sample(seed, fc.constant(["minio", "minio"]), variant, moveSteps);
   if (variant.includes("strangers"))
     return sample(seed, fc.constant(["minio", "minio"]), variant, strangerSteps);
-  return sample(seed, fakePairs, variant, shortStepsOf);
+  return withRebuild(seed, sample(seed, fakePairs, variant, shortStepsOf));
 }
 
 /**
@@ -322,5 +328,5 @@ export function generateShortSequence(seed: number): Sequence {
  */
 export function generateLongSequence(seed: number): Sequence {
   const migrates = Math.floor(seed / (themes.length + 1)) % 3 === 0;
-  return sample(seed, fakePairs, migrates ? ["migration"] : [], stepsOf);
+  return withRebuild(seed, sample(seed, fakePairs, migrates ? ["migration"] : [], stepsOf));
 }

@@ -5,6 +5,7 @@ import { runText } from "./findings";
 import type { KeyHistory } from "./holders/key-history";
 import { workloadName } from "./model/declarations";
 import { aliasInvariants } from "./late-alias";
+import { rebuildInvariants } from "./model/retained-data";
 import { moveInvariants } from "./model/left-data";
 import { adoptionInvariants, isForeign } from "./model/adopted-secrets";
 import { keyInvariants, keyMessages } from "./model/held-keys";
@@ -127,6 +128,7 @@ export class InvariantChecker {
       ...adoptionInvariants,
       ...aliasInvariants,
       ...moveInvariants,
+      ...rebuildInvariants,
       ...lineageInvariants,
       ...ownershipInvariants,
       ...invariants,

@@ -772,6 +772,18 @@ export const operations = {
         runProgram: !!args["run-program"],
       }),
   ),
+  /** `generate.ts` appends it, so it has no weight. */
+  rebuild: operation(
+    "command",
+    {},
+    { fault: [undefined, undefined, "kill", "lost-reply"], at: ["1", "2"] },
+    (session, { fault, at }) =>
+      session.rebuild({
+        command: "up",
+        ...(fault === "kill" && { killAfter: Number(at) }),
+        ...(fault === "lost-reply" && { outage: { at: Number(at), losesReply: true } }),
+      }),
+  ),
 
   "admin-create": operation(
     "admin",

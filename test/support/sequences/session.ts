@@ -68,6 +68,10 @@ export class Session {
   #stopsDeletesAfter: DeleteStage | undefined;
   /** The moves that errors have printed since the last complete update. */
   #leaveData: Record<string, string> = {};
+  /** The entries that errors have printed. They stay in the configuration. */
+  #resumeData: Record<string, string> = {};
+  /** The user is about to return to the data of a destroyed deployment. */
+  #isRebuilding = false;
 
   constructor(
     name: StackName,
@@ -533,10 +537,13 @@ export class Session {
     variables: Record<string, string> = {},
   ): Promise<Run> {
     const { run, stop } = await this.attempt(command, history, variables);
+    const [entry] = actionsIn(stop?.steps ?? [], "resumeData");
+    if (this.#isRebuilding && entry !== undefined && this.resumeData(entry))
+      return this.#runOnce(command, history, variables);
     // A preview has changed nothing, so the user runs the printed command and goes on.
     const isPreviewed = stop?.code === "DataLeftBehind" && stop.isForeseen && command.skipPreview !== true;
     const [move] = actionsIn(stop?.steps ?? [], "leaveData");
-    if (isPreviewed && move !== undefined && this.leaveData(move))
+    if (isPreviewed && entry === undefined && move !== undefined && this.leaveData(move))
       return this.#runOnce(command, history, variables);
     if (stop !== undefined) this.onStop(stop);
     return run;
@@ -547,6 +554,30 @@ export class Session {
     const before = this.#leaveData;
     this.#leaveData = { ...before, [old]: successor };
     return !isDeepStrictEqual(before, this.#leaveData);
+  }
+
+  /** Sets or removes an entry, as an error says. @returns False if that changes nothing. */
+  resumeData({ urn, id }: ActionOf<"resumeData">): boolean {
+    const before = this.#resumeData;
+    const { [urn]: _old, ...others } = before;
+    this.#resumeData = id === undefined ? others : { ...others, [urn]: id };
+    return !isDeepStrictEqual(before, this.#resumeData);
+  }
+
+  /** Destroys the stack and deploys its program again, with the entries that the errors print. */
+  async rebuild(command: Command): Promise<boolean> {
+    if (!(await this.deploy())) return this.hasRun;
+    const { program, state } = this.model;
+    await this.run({ command: "destroy", skipPreview: true });
+    if (this.isDeployed) return true;
+    this.model.program = program;
+    this.model.destroyed = { program, state };
+    this.#isRebuilding = true;
+    await this.run(command, "retry").finally(() => {
+      this.#isRebuilding = false;
+      delete this.model.destroyed;
+    });
+    return true;
   }
 
   /** Runs a command once, checks it, and does nothing about a failure. */
@@ -591,7 +622,9 @@ export class Session {
   /** A user who skips the preview has configured the moves beforehand. */
   #configured(command: Command): Command {
     const isPrepared = command.skipPreview === true && command.isCareless !== true;
-    return { ...command, leaveData: { ...(isPrepared && intendedMoves(this.model)), ...this.#leaveData } };
+    // A rebuild intends no move.
+    const intended = isPrepared && !this.#isRebuilding && intendedMoves(this.model);
+    return { ...command, leaveData: { ...intended, ...this.#leaveData }, resumeData: this.#resumeData };
   }
 
   #invocation(given: Command, variables: Record<string, string>): Invocation {
@@ -605,6 +638,7 @@ export class Session {
       command,
       killAfter,
       leaveData: given.leaveData,
+      resumeData: given.resumeData,
       ...(stepFault && { stepFault }),
       ...(outage && { outage }),
       skipPreview: given.skipPreview === true,

@@ -5,6 +5,7 @@ import {
   type IdentityServer,
   type ProvisionerServer,
 } from "../../../../gen/deployment.v1alpha1/deployment/v1alpha1/deployment";
+import { capabilitiesTrailer } from "../../../../provider/contracts/extension/fields";
 import type { Calls } from "../../../common/calls/calls";
 import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
 import type { Service } from "../../../common/server/driver-server";
@@ -31,6 +32,11 @@ function identityServer(driver: Driver, calls: Calls): IdentityServer {
       attempt: () => `get the name of driver "${driver.name}"`,
       subject: () => ({}),
       handle: () => Promise.resolve({ name: driver.name }),
+      // It has no capability of a bucket, but the trailer shows that it keeps records, whatever its name.
+      addTrailers(trailers) {
+        trailers.set(capabilitiesTrailer, "");
+        return Promise.resolve();
+      },
     }),
   };
 }

@@ -4,6 +4,7 @@ import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../../contracts/extension/client";
 import type { Presence, RecordedPolicy } from "../../../contracts/metadata";
 import { contractTerms } from "../../../contracts/registry";
+import { resourceDigest } from "../../../contracts/resumption";
 import { hasCode } from "../../../driver/call/outcome";
 import type { RunContext } from "../../../run/context";
 import { errorDetail, withCode } from "../../../util/errors";
@@ -19,25 +20,33 @@ import { targetOf } from "../target";
  */
 const retainLimitSeconds = 10;
 
+/** True if the stack owns the bucket at a bundled driver. */
+export function mayHaveRecord(bucket: BucketOutputs): boolean {
+  return isOwned(bucket) && (storeOf(bucket) !== undefined || isBundledS3Driver(bucket.driver));
+}
+
 /**
  * Writes the policy to the bucket's ownership record.
  *
- * @returns Whether the store has the bucket, if the call has shown that, or `unrecorded` if the call has failed.
+ * @param urn The complete URN of the resource that releases the bucket.
+ * @returns `recorded`, or else whether the store has the bucket, if the call has shown that. `unrecorded` if the call has
+ * failed.
  * @throws if `Delete` cannot be recorded, because the store would reject the later delete.
  */
 export async function recordPolicy(
   ctx: RunContext,
   bucket: BucketOutputs,
   policy: RecordedPolicy,
-): Promise<Presence | "unrecorded" | undefined> {
+  urn?: string,
+): Promise<Presence | "recorded" | "unrecorded" | undefined> {
   const { bucketId, driver } = bucket;
-  const hasRecord = storeOf(bucket) !== undefined || isBundledS3Driver(driver);
-  if (bucketId === null || !isOwned(bucket) || !hasRecord) return undefined;
+  if (bucketId === null || !mayHaveRecord(bucket)) return undefined;
   const limit = policy === "Delete" ? {} : { limitSeconds: retainLimitSeconds };
   try {
     const client = extensionClient(connect(ctx, driver), { ...targetOf(ctx, bucket, bucketId), ...limit });
-    await client.recordDeletionPolicy({ bucketId, policy });
-    return "present";
+    const resource = urn === undefined ? "" : resourceDigest(urn);
+    const { isRecorded } = await client.recordDeletionPolicy({ bucketId, policy, resource });
+    return isRecorded ? "recorded" : "present";
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) return "missing";
     // An older driver has no such call, and checks no recorded policy before a delete.

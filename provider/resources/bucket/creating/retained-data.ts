@@ -1,106 +1,204 @@
-// After `destroy`, the next `up` generates new bucket names, so a resource gets a new, empty bucket instead of its
-// retained one. Users would think that the data is lost, so this file finds the retained bucket and names it in a
-// warning.
-import { extensionClient } from "../../../contracts/extension/client";
-import { computedName, hashLength } from "../../../contracts/fields/naming";
-import { formatOrigin, isSameStack, parseOrigin, type Origin } from "../../../contracts/origin";
+// DATA-020: no resource starts with new data while the store has its retained data, unless the stack's configuration says so.
+import type { ReleasedBucket } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { hashLength } from "../../../contracts/fields/naming";
+import { ownerOf } from "../../../contracts/metadata";
+import { formatOrigin, originOf, parseOrigin } from "../../../contracts/origin";
 import { propertyName } from "../../../contracts/registry";
+import { isReleasedBy, resourceDigest } from "../../../contracts/resumption";
 import type { RunContext } from "../../../run/context";
-import { RetainedSearch } from "../../../run/retained-search";
-import { withCode } from "../../../util/errors";
-import { belowStack, childUrn, dynamicPrefix, splitUrn } from "../../../util/type-token";
-import { isRecord } from "../../../util/values";
-import { connect } from "../../driver/driver-reference";
-import { hasUniqueName } from "../planning/naming";
-import { checked, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../state";
+import { CosiError, errorDetail, repeat, step, type Message } from "../../../util/errors";
+import { thisStackOnly } from "../../../util/leave-data";
+import { toResume, toStartEmpty, type DataChoice } from "../../../util/resume-data";
+import { describeUrn, nameInputOf } from "../../../util/type-token";
+import { requireRestorableSecret } from "../../restored-secret";
 import { dataNoun } from "../checking/store-name";
+import { computeBucketName, hasUniqueName } from "../planning/naming";
+import { isKnownInState, programUrn } from "../planning/resumed-name";
+import {
+  checked,
+  type BucketHistory,
+  type BucketInputs,
+  type BucketOutputs,
+  type CheckedInputs,
+} from "../state";
 import { targetOf } from "../target";
+import { allowResumption, canResume, requireResumable } from "./resumption";
+import { hasContents, keepsRecords, searchOwnName, searchStore } from "./retained-search";
 
-/** The time limit for the search for retained buckets. It is short, because the search only produces a warning. */
-const limitSeconds = 10;
+/** What the store has retained of one resource. */
+interface Retained {
+  /** The IDs of all its data, also of that which stops nothing. */
+  readonly ids: readonly string[];
+  /** The message of `DataLeftBehind`, if the create must not go on. */
+  readonly stop?: Message | undefined;
+}
 
 /**
- * Warns if a Driver that is new in this update has created a bucket with a generated name, and the store has a retained
- * bucket that the same project, stack and resource name, or an alias of that name, created. Call it after the create. It never fails.
+ * Call before a create. Only a resource that the state lacks asks the store.
  *
- * @param created The outputs of the create. Only a driver that reports its store keeps ownership records.
+ * @throws CosiError `DataLeftBehind` if the resource would leave its retained data, `DataNotResumable` if its entry in
+ * `cosi:resumeData` cannot be followed, or `NameRequired` if its Secret would come back under another name.
  */
-export async function warnOfRetainedData(
+export async function requireRetainedData(
   ctx: RunContext,
   inputs: BucketInputs,
-  created: BucketOutputs | undefined,
-  declared: Origin | undefined,
+  history: BucketHistory,
 ): Promise<void> {
   const bucket = checked(ctx, inputs);
-  const isGenerated = bucket.existingBucketId === undefined && hasUniqueName(bucket);
-  const isFirstUpdate = ctx.drivers.of(bucket.driver.seed).isNew === true;
-  if (!isGenerated || !isFirstUpdate || created?.__store === undefined || !isRecord(declared)) return;
-  // The store's ownership records hold a shortened origin. Formatting and parsing shortens this resource's origin in
-  // the same way, so that the two can be compared.
-  const origin = parseOrigin(formatOrigin({ namespace: bucket.objects?.claim?.namespace, ...declared }));
-  // A failed search is ignored: it needs a permission that a create does not, and an older driver lacks its calls.
-  const retained = await retainedBy(ctx, bucket, origin, aliasNames(ctx, bucket)).catch(() => []);
-  if (retained.length === 0) return;
-  ctx.log.warn(
-    dataNoun(bucket.driver),
-    bucket.name,
-    withCode("RetainedData", message(ctx, bucket, origin, retained)),
-  );
+  const { ids, stop } = await retainedBy(ctx, bucket, history);
+  // A generated name starts with the name that the resource had at its create.
+  const stem = (id: string) => id.slice(0, -hashLength);
+  const isOfRenamed = (id: string) =>
+    bucket.nameComputed === true ? stem(id) !== stem(computeBucketName(bucket)) : id === bucket.name;
+  const hasExisted = bucket.objects === undefined && ids.some(isOfRenamed);
+  await requireRestorableSecret(ctx, history, { hasExisted }).catch((error: unknown) => {
+    if (stop === undefined || !(error instanceof CosiError)) throw error;
+    // One error has both edits, so that one stop does not lead to another.
+    throw new CosiError("DataLeftBehind", [stop, error.detail], { cause: error });
+  });
+  if (stop !== undefined) throw new CosiError("DataLeftBehind", stop);
 }
 
-interface Retained {
-  readonly id: string;
-  readonly origin: Origin;
+async function retainedBy(ctx: RunContext, bucket: CheckedInputs, history: BucketHistory): Promise<Retained> {
+  const urn = programUrn(history, history.inputs ?? bucket);
+  const choice = ctx.choices.of(urn);
+  if (choice === undefined || bucket.existingBucketId !== undefined || isKnownInState(history))
+    return { ids: [] };
+  const entry = await ctx.choices.entryOfNew(urn);
+  if (entry !== undefined) {
+    await requireResumable(ctx, bucket, entry);
+    allowResumption(ctx, bucket, history);
+    return { ids: [entry.id] };
+  }
+  if (choice.entry !== undefined || !(await keepsRecords(ctx, bucket))) return { ids: [] };
+  // Reading the state starts the CLI, so `--replace` is recognized only where it would otherwise stop.
+  const isReplaced = async () => (await ctx.choices.storedData(choice)).length > 0;
+  const retained = await search(ctx, bucket, choice).catch(async (error: unknown): Promise<Retained> => {
+    if (await isReplaced()) return { ids: [] };
+    throw error instanceof CosiError ? searchFailed(ctx, bucket, choice, error) : error;
+  });
+  return retained.ids.length > 0 && (await isReplaced()) ? { ids: [] } : retained;
 }
 
-/** The names in the aliases of the resource that the program declares: the bucket's component, or the bucket itself. */
-function aliasNames({ state }: RunContext, { parent = "", logicalName }: CheckedInputs): string[] {
-  const own = ["Bucket", "Deployment"].map((type) =>
-    childUrn(parent, `${dynamicPrefix}cosi:${type}`, logicalName),
-  );
-  const aliases = [belowStack(parent), ...own].flatMap((urn) => state.declared.get(urn)?.aliases ?? []);
-  return aliases.map((urn) => splitUrn(urn)[1]);
+async function search(ctx: RunContext, bucket: CheckedInputs, choice: DataChoice): Promise<Retained> {
+  const { name, driver, objects } = bucket;
+  const store = choice.startsEmpty === true ? undefined : await searchStore(ctx, bucket);
+  const isListed = store?.ids.has(name) === true;
+  // A fixed name cannot start empty, so its record is read even without a listing.
+  const isUnlisted = !hasUniqueName(bucket) && (store === undefined || store.ids.size === 0);
+  const released = isUnlisted ? await searchOwnName(ctx, bucket) : (store?.released ?? []);
+  const own = released.filter(isOf(choice));
+  const requested = own.find(({ bucketId }) => bucketId === name);
+  if (requested !== undefined) {
+    const isOwner = ["", ownerOf(driver, objects?.kubernetes.stackId)].includes(requested.owner);
+    return isOwner || bucket.nameAsId === true
+      ? { ids: [name] }
+      : { ids: [name], stop: await nameRetained(ctx, bucket, choice, requested) };
+  }
+  // The create returns the data that has this name, or fails. It makes no new data.
+  if (isListed) return { ids: released.some(({ bucketId }) => bucketId === name) ? [name] : [] };
+  const unused: ReleasedBucket[] = [];
+  for (const each of own) if (!(await isAccountedFor(ctx, each.bucketId))) unused.push(each);
+  const left: ReleasedBucket[] = [];
+  for (const each of unused) if (await hasContents(ctx, bucket, each.bucketId)) left.push(each);
+  return {
+    ids: unused.map(({ bucketId }) => bucketId),
+    stop: left.length === 0 ? undefined : wouldStartEmpty(ctx, bucket, choice, left),
+  };
 }
 
-async function retainedBy(
+/** A record without a digest matches by its origin, whose values are shortened, and which has no type or parent. */
+function isOf({ urns }: DataChoice): (record: ReleasedBucket) => boolean {
+  const digests = urns.map(resourceDigest);
+  const origins = urns.map((urn) => formatOrigin(originOf(urn)));
+  const names = origins.map((origin) => parseOrigin(origin).name);
+  return (record) =>
+    isReleasedBy(record, digests, origins[0] ?? "") &&
+    (record.resource !== "" || names.includes(parseOrigin(record.origin).name));
+}
+
+/** True if `cosi:leaveData` names the data, or if another resource of the stack has adopted it. */
+async function isAccountedFor({ moves, state }: RunContext, id: string): Promise<boolean> {
+  if (moves.leaveData.successorsOf([id]).length > 0 || moves.isDeclared("id", id)) return true;
+  return (await state.read())?.hasId(id) === true;
+}
+
+function wouldStartEmpty(
   ctx: RunContext,
   bucket: CheckedInputs,
-  own: Origin,
-  aliases: readonly string[],
-): Promise<Retained[]> {
-  const { name, driver, objects } = bucket;
-  const connection = connect(ctx, driver);
-  const search =
-    ctx.retainedSearches.get(connection) ??
-    new RetainedSearch(extensionClient(connection, { ...targetOf(ctx, bucket, name), limitSeconds }));
-  ctx.retainedSearches.set(connection, search);
-  // A claim's bucket has the claim's UID in its name, and any other one the resource's name.
-  const found = await Promise.all(
-    objects?.claim
-      ? [search.namedLike(name, name.slice(0, name.indexOf(objects.claim.uid)))]
-      : [name, ...aliases.map((alias) => computedName("", alias, null))].map((like) =>
-          search.namedLike(like, like.slice(0, -hashLength)),
-        ),
-  );
-  const names = [own.name, ...aliases.map((alias) => parseOrigin(formatOrigin({ name: alias })).name)];
-  return [...new Set(found.flat())]
-    .map(({ bucketId, origin }) => ({ id: bucketId, origin: parseOrigin(origin) }))
-    .filter(({ origin }) => isSameStack(origin, own) && names.includes(origin.name))
-    .sort((one, other) => one.id.localeCompare(other.id));
+  choice: DataChoice,
+  left: readonly ReleasedBucket[],
+): Message {
+  const [urn = ""] = choice.urns;
+  const noun = dataNoun(bucket.driver);
+  const sorted = left.toSorted((one, other) => one.bucketId.localeCompare(other.bucketId));
+  return [
+    `${describeUrn(urn)} would start with a new, empty ${noun}, but the store has its retained ${noun}${left.length > 1 ? "s" : ""} ` +
+      `${sorted.map(describeRecord).join(" and ")}.`,
+    sorted.map(({ bucketId }) => toReturn(ctx, bucket, urn, bucketId)),
+    sorted.map(({ bucketId }) => toLeave(ctx, urn, bucketId)),
+    toStartEmpty(stackOf(ctx, urn)),
+  ];
 }
 
-function message(ctx: RunContext, bucket: CheckedInputs, own: Origin, retained: readonly Retained[]): string {
-  const noun = dataNoun(bucket.driver);
-  // Components under different parents can have one name, so a bucket from another namespace may have other data.
-  const ids = retained.map(({ id, origin: { namespace = own.namespace } }) =>
-    namespace === own.namespace ? id : `${id} (for the namespace ${namespace ?? ""})`,
+/** The error for a fixed name whose record has the owner ID of an earlier deployment. */
+async function nameRetained(
+  ctx: RunContext,
+  bucket: CheckedInputs,
+  choice: DataChoice,
+  record: ReleasedBucket,
+): Promise<Message> {
+  const [urn = ""] = choice.urns;
+  const { name, driver, objects, parent } = bucket;
+  const wouldStopAgain = choice.startsEmpty !== true && (await hasContents(ctx, bucket, name));
+  return [
+    `${describeUrn(urn)} requests the name of its retained ${dataNoun(driver)} ${describeRecord(record)}, which an ` +
+      "earlier deployment has released.",
+    toReturn(ctx, bucket, urn, name),
+    step(
+      `To start empty instead, choose another ${objects === undefined ? nameInputOf(parent) : "bucketName"}.`,
+      {
+        do: "chooseName",
+        of: "bucket",
+      },
+    ),
+    wouldStopAgain ? ["That leaves the data.", toLeave(ctx, urn, name)] : "",
+  ];
+}
+
+function searchFailed(
+  ctx: RunContext,
+  bucket: CheckedInputs,
+  { urns: [urn = ""] }: DataChoice,
+  cause: CosiError,
+): CosiError {
+  return new CosiError(
+    cause.errorCode,
+    [
+      errorDetail(cause),
+      `${describeUrn(urn)} was not created, because it is unknown whether the store has a retained ${dataNoun(bucket.driver)} of it.`,
+      repeat("To search again, repeat the command."),
+      toStartEmpty(stackOf(ctx, urn)),
+    ],
+    { cause },
   );
-  const [found, id] =
-    retained.length === 1
-      ? [`An earlier deployment of this stack retained the ${noun}`, retained[0]?.id ?? ""]
-      : [`Earlier deployments of this stack retained the ${noun}s`, "<one of them>"];
-  const edit = adoptionAdvice(ctx, bucket, id);
-  return `It is new and empty. ${found} ${ids.join(", ")}. To return to that data, ${edit}. Then run pulumi up.`;
+}
+
+function describeRecord({ bucketId, resource, origin }: ReleasedBucket): string {
+  return resource === "" ? `${bucketId} (created as ${origin})` : bucketId;
+}
+
+function toReturn(ctx: RunContext, bucket: CheckedInputs, urn: string, id: string): Message {
+  if (canResume(bucket)) return toResume({ urn, id }, `To return to ${id},`);
+  return `To return to ${id}, ${adoptionAdvice(ctx, bucket, id)}. ${thisStackOnly}`;
+}
+
+function toLeave({ moves }: RunContext, urn: string, id: string): Message {
+  return moves.leaveData.advice(id, originOf(urn).name ?? "");
+}
+
+function stackOf({ state }: RunContext, urn: string): string {
+  return state.name ?? originOf(urn).stack ?? "";
 }
 
 /** The edit with which a resource like this one adopts existing data. */

@@ -33,6 +33,7 @@ import { requireResendable } from "../settings/resent-parameters";
 import { computeBucketName } from "./naming";
 import { adoptedMessage } from "./plan-errors";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
+import { resumedName } from "./resumed-name";
 import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
 import {
   inputKeys,
@@ -56,13 +57,14 @@ interface Check {
 type NamedInputs = BucketInputs & { name: string };
 
 /** Validates the inputs, adds defaults and keeps stored values that must not change. */
-export function check(
+export async function check(
   ctx: RunContext,
   olds: Partial<BucketInputs>,
   news: BucketInputs,
   history: BucketHistory,
   resourceKind: string,
-): pulumi.dynamic.CheckResult<BucketInputs> {
+): Promise<pulumi.dynamic.CheckResult<BucketInputs>> {
+  const resumed = await resumedName(ctx, news, history);
   const failures = new CheckFailures();
   const unnamed = withStoredValues(ctx, olds, news);
   ctx.drivers.record(unnamed.driver);
@@ -73,7 +75,7 @@ export function check(
   if (olds.name === undefined && unnamed.existingBucketId === undefined)
     validateClass(failures, unnamed.bucketClassName, "create", unnamed);
 
-  const former = keepFormerNames(olds, history, unnamed);
+  const former = keepFormerNames(olds, history, unnamed) ?? resumed;
   const inputs = withName(ctx, { olds, news, history }, unnamed, former);
   // `nextName` is the name that the bucket would get if it were replaced. `diff` needs it and cannot take it from
   // `inputs.name`, which keeps the stored name unless the program sets another.

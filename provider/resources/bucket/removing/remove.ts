@@ -1,8 +1,7 @@
 // The delete of a bucket or database. `decideDeletion` is called several times, each time with more facts: first the
 // state and the program, then the policies of the Kubernetes objects, then the store that the driver reaches, and last a
 // missing ownership record. That store is compared with the state only if all policies say `Delete`.
-import type { Presence } from "../../../contracts/metadata";
-import { contractTerms, propertyName } from "../../../contracts/registry";
+import { contractTerms } from "../../../contracts/registry";
 import {
   decideDeletion,
   permitDeletion,
@@ -12,6 +11,7 @@ import {
 } from "../../../deletion/decision";
 import { gatherFacts } from "../../../deletion/facts";
 import { outcomeIsUnknown } from "../../../driver/call/outcome";
+import { storeScope } from "../../../driver/call/store-scope";
 import { hasAccount, rememberAccount } from "../../../lifecycle/bucket-account";
 import type { BucketLifecycle } from "../../../lifecycle/bucket-lifecycle";
 import type { DeletePlan } from "../../../lifecycle/model";
@@ -25,31 +25,21 @@ import { declaredUrn } from "../../../run/resource-records";
 import type { DeleteStep } from "../../../run/steps";
 import { errorText } from "../../../util/error-text";
 import { CosiError } from "../../../util/errors";
-import { nameInputOf } from "../../../util/type-token";
-import { modelNamed } from "../../model-registry";
-import { wasNotFound } from "../../store/operation-guard";
 import { recoverAccount, revokeBucketAccount } from "../account-calls";
 import { deleteBucket, recoverBucket, type DeleteOutcome } from "../calls";
-import { adviceForMove, claimKeepsBucket } from "../planning/claim-change";
 import { lifecycleOf } from "../lifecycle";
-import { notReplacedError, warnOfUndeletedBucket } from "../checking/lost-record";
-import { isLeftByAdopter, mayBeDeletedByOwner } from "./former-adopters";
+import { notReplacedError } from "../checking/lost-record";
+import { isLeftByAdopter } from "./former-adopters";
 import { isDeclaredAgain, isInUse } from "./other-users";
 import { byOption, dataProtectedMessage } from "../planning/plan-errors";
-import { recordPolicy } from "../checking/recorded-policy";
-import {
-  matchRespondingStore,
-  reportNoRecord,
-  storeMovingError,
-  warnOfBothCopies,
-  warnOfPossibleOriginal,
-} from "./responding-store";
+import { recordRelease, reportRetained } from "./release";
+import { matchRespondingStore, storeMovingError, warnOfPossibleOriginal } from "./responding-store";
 import { rejectSkippedUser } from "./skipped-users";
 import { adoptionAdvice } from "../creating/retained-data";
-import { policyInput, warnOfRetainInProgram } from "../planning/retention";
+import { warnOfRetainInProgram } from "../planning/retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "../settings/settings";
-import { ownedBucket, type BucketInputs, type BucketOutputs } from "../state";
-import { dataNoun, describeStore } from "../checking/store-name";
+import { type BucketInputs, type BucketOutputs } from "../state";
+import { dataNoun } from "../checking/store-name";
 import type { Secrets } from "../target";
 
 type Step = DeleteStep<BucketInputs, BucketOutputs>;
@@ -81,7 +71,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
   const isTakenOver =
     reason === "inUse" && ctx.objectUsage.isUsed(outputs.objects, identifyBucket(outputs).id);
   if (isTakenOver && !hasAccount(outputs)) {
-    await recordRelease(ctx, outputs);
+    await recordRelease(ctx, outputs, step);
     warnOfReleasedSettings(ctx, outputs, step);
     return;
   }
@@ -114,12 +104,15 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
   // A retained bucket is marked as released in the store. The exception is `noRecord`: the driver reaches a store
   // without this stack's ownership record, where a bucket of the same name is not ours and must not be changed.
   const isReleased = decision.action === "retain" && decision.reason !== "noRecord";
+  // The record has kept data that existed before the resource did, so the next create must find that too.
+  const isInherited = storeScope.getStore()?.isInherited === true;
   // A bucket that has lost its record has nothing to mark, and gets no write either.
-  const presence =
-    isReleased && decision.reason !== "lostRecord" ? await recordRelease(ctx, outputs) : undefined;
+  const isMarked = (isReleased && decision.reason !== "lostRecord") || isInherited;
+  const release = isMarked ? await recordRelease(ctx, outputs, step) : {};
   await lifecycle?.deleted(plan);
   if (isReleased) warnOfReleasedSettings(ctx, outputs, step);
-  if (decision.action === "retain") await reportRetained(ctx, outputs, decision.reason, presence);
+  if (decision.action === "retain") await reportRetained(ctx, outputs, decision.reason, release);
+  else if (release.resumableBy !== undefined) await reportRetained(ctx, outputs, "inherited", release);
 }
 
 /**
@@ -241,68 +234,4 @@ async function retain(ctx: RunContext, outputs: BucketOutputs, { lifecycle, plan
     const attempt = { earlierAttempt: plan?.earlierAttempt === true, retrying: lifecycle?.retrying };
     if (account !== null) await revokeBucketAccount(ctx, outputs, bucketId, account, attempt);
   }
-}
-
-/**
- * Writes `Released` to the store's record, so that an older state cannot delete the retained bucket. If another
- * resource owns the bucket now, the record gets the policy of that resource instead.
- *
- * @returns Whether the store has the bucket, if the call has shown that.
- */
-async function recordRelease(ctx: RunContext, outputs: BucketOutputs): Promise<Presence | undefined> {
-  const policy = ctx.buckets.ownerPolicy(ownedBucket(outputs, outputs.bucketId)) ?? "Released";
-  if (policy === outputs.deletionPolicy && outputs.__policyUnrecorded !== true) return undefined;
-  const outcome = await recordPolicy(ctx, outputs, policy);
-  return outcome === "unrecorded" ? undefined : outcome;
-}
-
-/** Says why the bucket was not deleted, and how to use it again. */
-async function reportRetained(
-  ctx: RunContext,
-  outputs: BucketOutputs,
-  reason: Extract<DeletionDecision, { action: "retain" }>["reason"],
-  presence: Presence | undefined,
-): Promise<void> {
-  const { driver, bucketId, bucketMissing } = outputs;
-  // The "Retained" message is left out if the store no longer has the bucket. If this delete has not found out whether
-  // the bucket exists, the result of the last refresh is used.
-  const isLost =
-    presence === undefined ? bucketMissing === true || wasNotFound(outputs) : presence === "missing";
-  if (reason === "copy") warnOfBothCopies(ctx, outputs);
-  else if (reason === "noRecord") reportNoRecord(ctx, outputs);
-  else if (reason === "lostRecord") warnOfUndeletedBucket(ctx, bucketId ?? outputs.name);
-  else if (reason !== "inUse" && bucketId !== null && !isLost && !claimKeepsBucket(ctx, outputs)) {
-    // The owner's own delete reports what happens to the data.
-    if (reason === "adopted" && (await mayBeDeletedByOwner(ctx, outputs, bucketId))) return;
-    const why = retentionReason(reason, policyInput(outputs));
-    ctx.log.info(
-      `Retained ${dataNoun(driver)} ${bucketId} at ${describeStore(outputs, ctx.drivers.current(driver))}: ${why}. ` +
-        `To use it again, ${adviceForMove(ctx, outputs) ?? adviceToReturn(ctx, outputs, bucketId)}.`,
-    );
-  }
-}
-
-function adviceToReturn(ctx: RunContext, outputs: BucketOutputs, bucketId: string): string {
-  const isOfClass = outputs.objects && modelNamed(outputs.objects.model).advice.isExistingIdOfClass;
-  return isOfClass ? adoptionAdvice(ctx, outputs, bucketId) : `set ${adoptingInput(outputs, bucketId)}`;
-}
-
-function adoptingInput(
-  { driver, objects, parent, nameComputed, existingBucketId }: BucketOutputs,
-  bucketId: string,
-): string {
-  const id = JSON.stringify(bucketId);
-  if (objects !== undefined) return `${modelNamed(objects.model).advice.existingId} to ${id}`;
-  const input = `${propertyName(driver, "existingBucketId")}: ${id}`;
-  if (nameComputed === true || existingBucketId !== undefined) return input;
-  return `${input} instead of ${nameInputOf(parent)}`;
-}
-
-function retentionReason(
-  reason: "adopted" | "state" | "program" | "live" | "unknown",
-  policy: string,
-): string {
-  if (reason === "adopted") return "it existed before";
-  if (reason === "unknown") return `its ${policy} could not be determined`;
-  return `${policy} is "Retain" in the ${reason === "live" ? "cluster" : reason}`;
 }

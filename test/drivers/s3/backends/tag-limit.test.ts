@@ -27,6 +27,17 @@ describe("the ownership record at a store's limit of tags [DATA-016]", () => {
     });
   }
 
+  it("keeps the digest of a released bucket's resource after the policy, and drops it last [DATA-020]", () => {
+    const tags = { ...others(9), ...record("region=eu"), "cosi-resource": "abc" };
+    const fewer = {
+      ...others(9),
+      "cosi-parameters": "region=eu cosi-deletion-policy=Retain cosi-resource=abc",
+    };
+    assert.deepEqual(withFewerTags(tags), fewer);
+    assert.deepEqual(withPolicyTag(fewer), tags);
+    assert.deepEqual(withPolicyTag(withFewerTags(fewer) ?? {}), { ...others(9), ...record("region=eu") });
+  });
+
   it("spares no tag below the lowest limit, or if the policy has no other place", () => {
     assert.equal(withFewerTags({ ...others(8), ...record("") }), undefined);
     assert.equal(withFewerTags({ ...others(50), "cosi-deletion-policy": "Retain" }), undefined);

@@ -105,6 +105,17 @@ describe("the next version of a component, with a simulated engine and stand-in 
     });
   }
 
+  it("rejects an entry of cosi:resumeData for a new claim, and ignores one for an existing claim [DATA-020]", async () => {
+    const program = [declare("objectstorage.BucketClaim", "photos", claim)];
+    const resumeData = {
+      [`urn:pulumi:${namespace}::program::cosi:objectstorage:BucketClaim::photos`]: "old",
+    };
+    assertCode(await run(program, "failed", { resumeData }), "DataNotResumable", "pulumi config rm");
+    assert.deepEqual(await env.client.list(bucketClaimKind, { namespace }), []);
+    await run(program);
+    await run(program, "succeeded", { resumeData });
+  });
+
   it("names a new class, with and without the alias, and reports each effect once", async () => {
     await run([declare("AppBucket", "photos", classes)]);
     const changed = (options: object) => [

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { assertCode } from "../../../support/errors";
 import { s3Request } from "../../../support/sequences/stores/s3-request";
+import { printedEntries } from "../../../support/resume-data";
 import { seedObjects } from "../../../support/sequences/stores/test-store";
 import { useSimulatedStack } from "../../../support/simulated-stack";
 
@@ -74,15 +75,13 @@ describe("an ObjectBucketClaim at a real store, with a simulated engine", functi
 
   it("returns to the objects of a removed, retained claim without an edit of its class", async () => {
     const retaining = { reclaimPolicy: "Retain" };
-    await stack.up(program({ bucketName: undefined, generateBucketName: "photos" }, retaining));
+    const generated = program({ bucketName: undefined, generateBucketName: "photos" }, retaining);
+    await stack.up(generated);
     const [bucket = ""] = await stack.store().buckets();
     await stack.store().seed(bucket);
     const output = await stack.up([storageClass(retaining)]);
     assert.doesNotMatch(output, /StorageClass/);
-    const [, bucketName] =
-      /To use it again, set bucketName: "(.*?)" and onExistingBucket: "adopt" on the claim/.exec(output) ??
-      [];
-    await stack.up(program({ bucketName, onExistingBucket: "adopt" }, retaining));
+    await stack.up(generated, { resumeData: printedEntries(output) });
     const { AWS_ACCESS_KEY_ID: accessKeyId = "", AWS_SECRET_ACCESS_KEY: secretAccessKey = "" } =
       (await stack.secrets()).get("staging/photos") ?? {};
     assert.ok((await stack.store().rights({ accessKeyId, secretAccessKey }, bucket)).includes("read"));

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { thisStackOnly } from "../../../../provider/util/leave-data";
 import * as pulumi from "@pulumi/pulumi";
 import { assertCode } from "../../../support/errors";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -191,10 +192,10 @@ describe("data retention of a Bucket", () => {
 
     it("when it retains it, with the reason", async () => {
       assert.deepEqual(await removal(retain), [
-        `Retained bucket photos at ${store}: deletionPolicy is "Retain" in the state. To use it again, set existingBucketId: "photos" instead of name.`,
+        `Retained bucket photos at ${store}: deletionPolicy is "Retain" in the state. To use it again, set existingBucketId: "photos" instead of name. ${thisStackOnly}`,
       ]);
       assert.deepEqual(await removal({ ...retain, name: undefined, existingBucketId: "old" }), [
-        `Retained bucket old at ${store}: it existed before. To use it again, set existingBucketId: "old".`,
+        `Retained bucket old at ${store}: it existed before. To use it again, set existingBucketId: "old". ${thisStackOnly}`,
       ]);
     });
 

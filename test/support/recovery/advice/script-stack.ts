@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { Invocation, StackExecutor } from "../../sequences/executors/executor";
 
-type Options = Pick<Invocation, "refresh" | "exportFails" | "stepFault" | "leaveData">;
+type Options = Partial<Omit<Invocation, "command" | "program" | "variables">>;
 
 /** A stack of the simulated engine whose program is JavaScript, with `cosi`, `driver` and `namespace` in scope. */
 export class ScriptStack {
@@ -21,8 +21,8 @@ export class ScriptStack {
     return this.#run("up", program, "failed", options);
   }
 
-  destroy(): Promise<string> {
-    return this.#run("destroy", "", "succeeded");
+  destroy(options: Options = {}): Promise<string> {
+    return this.#run("destroy", "", "succeeded", options);
   }
 
   /** The IDs of the buckets or databases in the state. */

@@ -32,7 +32,7 @@ interface ExportedResource {
 
 class CliStack implements StackExecutor {
   #exported = "";
-  #configured = "";
+  readonly #configured = new Map<string, string>();
 
   private constructor(
     private readonly stack: Stack,
@@ -53,7 +53,8 @@ class CliStack implements StackExecutor {
   }
 
   async run(invocation: Invocation): Promise<Result> {
-    await this.#configure(invocation.leaveData ?? {});
+    await this.#configure("cosi:leaveData", invocation.leaveData ?? {});
+    await this.#configure("cosi:resumeData", invocation.resumeData ?? {});
     const { environment, folder } = this.stack;
     fs.writeFileSync(path.join(folder, "program.json"), JSON.stringify(invocation.program));
     const adviceFile = path.join(folder, "advice.jsonl");
@@ -100,12 +101,11 @@ class CliStack implements StackExecutor {
     });
   }
 
-  async #configure(leaveData: Readonly<Record<string, string>>): Promise<void> {
-    const pairs = Object.entries(leaveData).map(
-      ([old, successor]) => `cosi:leaveData["${old}"]=${successor}`,
-    );
-    if (pairs.join() === this.#configured) return;
-    if (this.#configured !== "") await this.stack.succeed(["config", "rm", "cosi:leaveData"]);
+  async #configure(key: string, entries: Readonly<Record<string, string>>): Promise<void> {
+    const pairs = Object.entries(entries).map(([name, value]) => `${key}["${name}"]=${value}`);
+    const configured = this.#configured.get(key) ?? "";
+    if (pairs.join() === configured) return;
+    if (configured !== "") await this.stack.succeed(["config", "rm", key]);
     if (pairs.length > 0)
       await this.stack.succeed([
         "config",
@@ -113,7 +113,7 @@ class CliStack implements StackExecutor {
         "--path",
         ...pairs.flatMap((pair) => ["--plaintext", pair]),
       ]);
-    this.#configured = pairs.join();
+    this.#configured.set(key, pairs.join());
   }
 
   async state(): Promise<StateResource[]> {

@@ -28,6 +28,10 @@ export interface Invocation {
   readonly variables: Readonly<Record<string, string>>;
   /** The stack's configuration `cosi:leaveData`. */
   readonly leaveData?: Readonly<Record<string, string>> | undefined;
+  /** The stack's configuration `cosi:resumeData`. */
+  readonly resumeData?: Readonly<Record<string, string>> | undefined;
+  /** The stack's configuration `cosi:startEmpty`. Only the simulated engine has it. */
+  readonly startEmpty?: string | undefined;
   readonly skipPreview?: boolean;
   readonly refresh?: boolean;
   /** Makes `pulumi stack export` fail for the providers. Only the simulated engine can. */

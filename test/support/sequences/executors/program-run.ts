@@ -61,7 +61,7 @@ export class ProgramRun {
 
   constructor(
     private readonly stack: string,
-    invocation: Pick<Invocation, "program" | "leaveData">,
+    invocation: Pick<Invocation, "program" | "leaveData" | "resumeData" | "startEmpty">,
     isPreview: boolean,
   ) {
     withLocalStorage(() => this.#run(invocation, isPreview)).then(
@@ -87,7 +87,12 @@ export class ProgramRun {
   }
 
   async #run(
-    { program, leaveData }: Pick<Invocation, "program" | "leaveData">,
+    {
+      program,
+      leaveData,
+      resumeData,
+      startEmpty,
+    }: Pick<Invocation, "program" | "leaveData" | "resumeData" | "startEmpty">,
     isPreview: boolean,
   ): Promise<void> {
     const unused = () => {
@@ -96,6 +101,8 @@ export class ProgramRun {
     const mocks = { newResource: unused, call: unused };
     await pulumi.runtime.setMocks(mocks, "program", this.stack, isPreview, "organization");
     if (leaveData !== undefined) pulumi.runtime.setConfig("cosi:leaveData", JSON.stringify(leaveData));
+    if (resumeData !== undefined) pulumi.runtime.setConfig("cosi:resumeData", JSON.stringify(resumeData));
+    if (startEmpty !== undefined) pulumi.runtime.setConfig("cosi:startEmpty", startEmpty);
 
     Object.assign(pulumi.runtime.getMonitor() as object, {
       registerResource: this.#register,

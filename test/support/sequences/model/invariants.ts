@@ -20,6 +20,7 @@ import {
 import { allNamesWithGap, announcedGaps } from "./gaps";
 import { knownFaults, knownLimits } from "./known-faults";
 import { mayUse } from "./ownership";
+import { isResumed } from "./retained-data";
 import { covers, rightsOf } from "./rights";
 import { changesIdentity, isForcedOnPurpose, mayBeReplaced, successorOf } from "./replacements";
 import {
@@ -107,7 +108,7 @@ export const invariants: Readonly<Record<string, (run: Run) => Iterable<string>>
       yield `${address} changed from ${JSON.stringify(bucket)} to ${JSON.stringify(after.buckets.get(address))}`;
     }
     for (const address of before.buckets.keys()) {
-      if (!changedOwner(address, run)) continue;
+      if (!changedOwner(address, run) || isResumed(run, address)) continue;
       const owner = recordedOwner(before.buckets.get(address)) ?? "none";
       const declarations = declarationsFor(address, programsOf(run), stack.state);
       if (!declarations.some(({ takesFrom }) => takesFrom === owner))

@@ -4,7 +4,7 @@ import { isDeepStrictEqual } from "node:util";
 import { decodeState } from "../../../../provider/pulumi/state-properties";
 import type { BucketView } from "../stores/test-store";
 import { elements } from "../stores/xml";
-import { type BucketSpec, continues } from "./program";
+import type { BucketSpec } from "./program";
 import { isDisposable, wasDeclaredBeforeFailure, isForcedOnPurpose } from "./replacements";
 import { covers } from "./rights";
 import { declarationsFor, partsOf, type Address, type Key, type Run, isAccountOf } from "./world";
@@ -172,29 +172,6 @@ export const knownLimits = {
       const attempts = run.reverts?.failed.filter(({ reverts }) => reverts !== undefined) ?? [];
       return [run, ...attempts].some(({ result }) =>
         ["name", "Name"].some((input) => result.output.includes(`${input}: "${bucket}".`)),
-      );
-    },
-  },
-
-  /** No state has the generated name of a removed claim. The update or its revert must name the retained bucket. */
-  revertOfRemovedClaim: {
-    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
-    sequence: `minio minio
-      staging add slot=b; staging add-claim slot=a access=rw; staging up
-      staging remove slot=a; staging remove slot=b; staging up-failing-step at=2 of=bucket on=delete then=revert`,
-    explains(run: Run, address: Address) {
-      const { stack, reverts } = run;
-      const { failed = [], state = [] } = reverts ?? {};
-      return (
-        [...failed, run].some(({ result }) =>
-          result.output.includes(`Retained bucket ${partsOf(address)[1]} `),
-        ) &&
-        declarationsFor(address, stack.inForce.slice(0, 1), state).some(
-          (bucket) =>
-            bucket.bucket === undefined &&
-            bucket.isClaim === true &&
-            stack.inForce.some(({ buckets }) => !buckets.some((later) => continues(later, bucket))),
-        )
       );
     },
   },

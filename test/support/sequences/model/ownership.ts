@@ -2,6 +2,7 @@
 import { recordedOwner } from "../stores/test-store";
 import { knownFaults } from "./known-faults";
 import { accessesOf, bucketIn, continues, owns, type Terms } from "./program";
+import { isResumed } from "./retained-data";
 import { covers, rightsOf } from "./rights";
 import {
   addressOf,
@@ -44,6 +45,7 @@ export const ownershipInvariants: Readonly<Record<string, (run: Run) => Iterable
 export function mayUse(run: Run, address: Address): boolean {
   const { stack, creators, before } = run;
   if (!before.buckets.has(address) || creators.get(address) === stack.name) return true;
+  if (isResumed(run, address)) return true;
   if (stack.accepted.has(address) || knownFaults.confirmationOutlastsBucket.explains(run, address))
     return true;
   return declarationsFor(address, programsOf(run), stack.state).some(({ adopts }) => adopts);

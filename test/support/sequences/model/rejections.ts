@@ -15,6 +15,7 @@ import {
   type BucketSpec,
   type Program,
 } from "./program";
+import { namesRetainedBucket } from "./retained-data";
 import { mayLeaveData } from "./left-data";
 import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
@@ -354,6 +355,16 @@ const reasons: Readonly<Record<string, Reason>> = {
         ({ bucket }) =>
           bucket.policy === "Delete" && !bucket.settings.includes("empty") && !isKept(run, bucket),
       ),
+  },
+
+  "a resource would leave its retained data": {
+    error: /\[DataLeftBehind\] .* its retained bucket/,
+    applies: namesRetainedBucket,
+  },
+
+  "an entry of cosi:resumeData no longer fits the program or the store": {
+    error: /\[DataNotResumable\]/,
+    applies: ({ command }) => Object.keys(command.resumeData ?? {}).length > 0,
   },
 
   "an application would move to an empty bucket": {

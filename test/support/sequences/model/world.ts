@@ -84,6 +84,8 @@ export interface StackModel {
   inForce: Program[];
   /** The program of the last `destroy --run-program`, whose aliases stay in the state if the destroy fails. */
   destroyedWith?: Program;
+  /** During a rebuild: the deployment that was just destroyed. */
+  destroyed?: { readonly program: Program; readonly state: readonly StateResource[] };
   state: readonly StateResource[];
   /** The state is an imported one, and no update of the whole program has succeeded since. */
   hasImported: boolean;
@@ -110,7 +112,7 @@ export interface StackModel {
 }
 
 /** The options of a command. */
-export interface Command extends Pick<Invocation, "stepFault" | "outage" | "leaveData"> {
+export interface Command extends Pick<Invocation, "stepFault" | "outage" | "leaveData" | "resumeData"> {
   readonly command: "up" | "refresh" | "destroy";
   readonly skipPreview?: boolean | undefined;
   readonly refresh?: boolean | undefined;

@@ -74,6 +74,7 @@ export const nameAdvice: readonly Advice[] = [
       changeNamed(program, nameInUrn(urn), () => ({ name: nameInUrn(to), aliases: [] }));
     }),
   ),
+  on("resumeData", ({ session }, entry) => session.resumeData(entry)),
   on("leaveData", ({ session }, move) => session.leaveData(move)),
   on("addAlias", (user, { urn, former, alias }) => {
     if (!(user.stop.code !== "ForeignObject")) return false;
@@ -98,11 +99,10 @@ export const nameAdvice: readonly Advice[] = [
     user.session.model.program = withReverseAliases(wanted, [first]);
     return true;
   }),
-  on("restoreNames", ({ session }, { resource, bucket, secret: secretName }) =>
+  on("restoreNames", ({ session }, { resource, secret: secretName }) =>
     session.edit(({ buckets }) => {
       const isNamed = (each: Named) => logicalName(each.name) === resource;
-      Object.assign(buckets.find(isNamed) ?? {}, bucket && { bucket });
-      Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, secretName && { secretName });
+      Object.assign(buckets.flatMap(accessesOf).find(isNamed) ?? {}, { secretName });
     }),
   ),
   on(

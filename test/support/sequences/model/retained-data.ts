@@ -1,0 +1,32 @@
+// The data that a removal or a destroy has left in the store, and the resources that return to it.
+import { recordedOwner } from "../stores/test-store";
+import { addressOf, isFullUpdate, partsOf, type Address, type Run } from "./world";
+
+/** True if the stack's `cosi:resumeData` names the bucket, and no other stack has become its owner. */
+export function isResumed({ command, creators, stack }: Run, address: Address): boolean {
+  const isNamed = Object.values(command.resumeData ?? {}).includes(partsOf(address)[1]);
+  return isNamed && (creators.get(address) ?? stack.name) === stack.name;
+}
+
+/** True if the error names a bucket that the store has, and that no resource of the stack does. */
+export function namesRetainedBucket({ result, before, stateAfter }: Run): boolean {
+  return [...before.buckets.keys()]
+    .map((address) => partsOf(address)[1])
+    .filter((name) => !stateAfter.some(({ outputs }) => outputs["bucketId"] === name))
+    .some((name) => result.output.includes(`To return to ${name},`));
+}
+
+export const rebuildInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
+  *"a rebuilt stack has the data that its destroy has retained"(run) {
+    const { stack, before, stateAfter } = run;
+    if (stack.destroyed === undefined || !isFullUpdate(run)) return;
+    const { program, state } = stack.destroyed;
+    for (const bucket of program.buckets) {
+      const [from, to] = [addressOf(program, bucket, state), addressOf(program, bucket, stateAfter)];
+      const retained = from && before.buckets.get(from);
+      const isFindable = retained !== undefined && recordedOwner(retained) !== undefined;
+      if (isFindable && retained.objects.length > 0 && from !== to)
+        yield `${bucket.name} moved from ${from} to ${to}`;
+    }
+  },
+};
