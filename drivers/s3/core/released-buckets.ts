@@ -14,6 +14,7 @@ const concurrentReads = 8;
 /** The buckets whose records the driver can read. A store that denies or lacks the listing gives an incomplete list. */
 export async function listBucketIds(backend: Backend): Promise<ListBucketIdsResponse> {
   const listed: ListBucketIdsResponse = { bucketIds: [], incomplete: "" };
+  if (backend.unsupported.records !== undefined) return listed;
   try {
     for await (const { entries, incomplete } of backend.listing.buckets()) {
       for (const { name, isInOtherRegion = false } of entries)

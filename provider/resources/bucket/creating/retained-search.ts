@@ -46,7 +46,9 @@ async function readStore(ctx: RunContext, bucket: CheckedInputs): Promise<StoreC
   const { driver } = bucket;
   const client = clientOf(ctx, bucket);
   const { bucketIds, incomplete } = await client.listBucketIds().catch((error: unknown) => {
-    if (!hasCode(error, status.PERMISSION_DENIED, status.UNIMPLEMENTED) && !mayLackKeys(bucket)) throw error;
+    // A vendor's driver can serve the settings of the extension without keeping records.
+    if (hasCode(error, status.UNIMPLEMENTED)) return { bucketIds: [], incomplete: "" };
+    if (!hasCode(error, status.PERMISSION_DENIED) && !mayLackKeys(bucket)) throw error;
     return { bucketIds: [], incomplete: errorDetail(error) };
   });
   if (incomplete !== "") {
