@@ -4,6 +4,7 @@ import { accountSettings } from "./account-parameters";
 import { loginsOf, type FoundRole } from "./catalog";
 import { endWriterRoles, shareWriterRole } from "./definer-functions";
 import type { Deployments } from "./deployments";
+import { requireNoForeignGrants } from "./foreign-grants";
 import { definerWarnings } from "./grant-warnings";
 import { equipFamily, reassignToHeir } from "./heir-rights";
 import { dropIdleHeirs } from "./heirs";
@@ -17,8 +18,9 @@ import {
   type Scope,
 } from "./reassign";
 import type { AccountRecord } from "./record";
-import { retryWhileInUse } from "./retries";
+import { isInUse, retryWhileInUse } from "./retries";
 import type { Server } from "./server";
+import { kindOf } from "./server-error";
 import type { Session } from "./session";
 import { identifier, sql } from "./sql";
 import { isNamedInDumps, leavePlaceholder } from "./stable-roles";
@@ -38,7 +40,7 @@ export async function removeLogin(
   const { driver, deployment, account } = login;
   const record = { kind: "heir", driver, deployment, of: account } as const;
   const removal = { oldOwner: role, record, requireFree };
-  await retryWhileInUse(async () => {
+  const attempt = async () => {
     const isHome = await deployments.isUsable(session, deployment);
     await releaseElsewhere(server, session, removal, isHome ? deployment : undefined);
     await server.connected(isHome ? deployment : server.maintenanceDatabase, async (inside) => {
@@ -62,7 +64,14 @@ export async function removeLogin(
       });
       if (heirs !== undefined) warnCaller(...(await definerWarnings(inside, heirs)));
     });
-  });
+  };
+  await retryWhileInUse(() =>
+    attempt().catch(async (error: unknown) => {
+      if (isInUse(error) || kindOf(error) === "permission-denied")
+        await requireNoForeignGrants(server, session, role, error);
+      throw error;
+    }),
+  );
   await dropIdleHeirs(server, session, driver, deployment, await deployments.isUsable(session, deployment));
 }
 

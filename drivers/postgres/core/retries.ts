@@ -16,7 +16,11 @@ export function retryWhileAborted<T>(task: () => Promise<T>): Promise<T> {
 
 /** Also retries while dependent objects exist. The task must look for them on each attempt. */
 export function retryWhileInUse<T>(task: () => Promise<T>): Promise<T> {
-  return retryWhile((error) => kindOf(error) === "aborted" || sqlStateOf(error) === IN_USE, task);
+  return retryWhile((error) => kindOf(error) === "aborted" || isInUse(error), task);
+}
+
+export function isInUse(error: unknown): boolean {
+  return sqlStateOf(error) === IN_USE;
 }
 
 function retryWhile<T>(isRetryable: (error: unknown) => boolean, task: () => Promise<T>): Promise<T> {
