@@ -1,9 +1,13 @@
 // provider/resources/bucket-access/adopted-key-trial.test.ts has the responses that a real store does not give on demand.
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../tools/local/stores/administrator";
+import { garageCall } from "../../../tools/local/stores/garage";
 import { assertCode } from "../../support/errors";
 import type { Invocation } from "../../support/sequences/executors/executor";
+import { s3Input } from "../../support/sequences/model/declarations";
+import { TestStore } from "../../support/sequences/stores/test-store";
 import { useSimulatedStack } from "../../support/simulated-stack";
+import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
 interface Key {
   readonly accountId: string;
@@ -194,7 +198,48 @@ describe("a key in existingAccount that MinIO rejects [DATA-014] [DATA-015]", fu
 
 describe("a key in existingAccount that Garage rejects [DATA-014]", function () {
   this.timeout(120_000);
-  const { up, secret, newKey, assertStops } = useStackWithKeys("garage");
+  const { stack, up, secret, secretWorks, newKey, assertStops } = useStackWithKeys("garage");
+
+  it("stops the move of an unchanged key from MinIO, until the key is one of Garage", async function () {
+    const minio = await skipIfUnavailable(
+      this,
+      "minio",
+      TestStore.start("minio", () => Promise.resolve(stack.cluster().issuer)),
+    );
+    try {
+      await minio.createBucket("photos");
+      const administrator = administratorOf(minio.server);
+      const key = { accountId: "own", ...(await administrator.createUser("own", "photos")) };
+      const access = (driver: string, given: Key) =>
+        `const old = new cosi.Driver("old", { s3: ${JSON.stringify(s3Input(minio))} });
+        ${app(pasted(given)).replace("driver,", `driver: ${driver},`)}`;
+      await up(access("old", key));
+      const move = { leaveData: { photos: "photos" } };
+      await assertStops(access("driver", key), move);
+      const garage = administratorOf(stack.store().server);
+      const { id } = await garageCall<{ id: string }>(
+        stack.store().server.admin ?? assert.fail(),
+        "GetBucketInfo?globalAlias=photos",
+      );
+      await up(access("driver", { accountId: "new", ...(await garage.createUser("new", id)) }), move);
+      assert.ok(await secretWorks());
+    } finally {
+      await minio.server.stop();
+    }
+  });
+
+  it("stops an unchanged key that can list its old bucket and is denied on the new one, and passes one that lists neither", async () => {
+    const key = await newKey("own");
+    const access = (bucket: string) => `
+      const buckets = ["for-own", "photos", "scans"].map((id) => new cosi.AppBucket("of-" + id, { namespace, driver, existingBucketId: id }));
+      new cosi.AppBucketAccess("photos", { namespace, bucket: buckets[${["for-own", "photos", "scans"].indexOf(bucket)}], ${pasted(key)} });`;
+    await stack.store().createBucket("scans");
+    await up(access("for-own"));
+    await assertStops(access("photos"));
+    assert.ok(await secretWorks("for-own"));
+    await up(access("photos"), { variables: { PULUMI_COSI_VERIFY_CREDENTIALS: "false" } });
+    assert.doesNotMatch(await up(access("scans")), /KeyRejected/);
+  });
 
   it("is told from a key that may not list, although both get AccessDenied", async () => {
     const narrow = await newKey("narrow");

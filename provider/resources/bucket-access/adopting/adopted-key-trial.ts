@@ -45,6 +45,25 @@ export async function tryNewKey(
   if (previous !== undefined && isSameKey && !hasMoved(previous, inputs)) return;
   const oldKey = async () => (isSameKey ? undefined : (stored ?? keyInOwnSecret(ctx, inputs)));
   await requireAccepted(ctx, inputs, oldKey, "The key was not handed out.");
+  if (previous !== undefined && isSameKey) await requireAccessAfterMove(ctx, inputs, previous, stored);
+}
+
+/** An unchanged key that can list its old bucket must be able to list the new one. */
+async function requireAccessAfterMove(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  previous: Previous,
+  stored: MaybeKey,
+): Promise<void> {
+  const verifier = await verifierOf(ctx, inputs, adoptedAccount(inputs)?.granted);
+  const denial = await verifier?.lastingDenial(
+    KeyVerifier.atFormerPlace(ctx, checked(ctx, previous), stored ?? null),
+  );
+  if (denial === undefined) return;
+  const consequence =
+    `The key can list its old bucket ${previous.bucketId}, so the store does not know it, or it has no rights on ` +
+    `bucket ${inputs.bucketId}. The key was not handed out.`;
+  throw keyRejected(inputs, denial, consequence);
 }
 
 /** True if the access now has another bucket, or its Driver another store. New credentials of the Driver do not count. */
@@ -120,8 +139,11 @@ async function requireAccepted(
 ): Promise<void> {
   const verifier = await verifierOf(ctx, inputs, adoptedAccount(inputs)?.granted);
   const rejection = await verifier?.lastingRejection(async () => verifierOf(ctx, inputs, await oldKey()));
-  if (rejection === undefined) return;
-  throw new RejectedError("KeyRejected", [
+  if (rejection !== undefined) throw keyRejected(inputs, rejection, consequence);
+}
+
+function keyRejected(inputs: CheckedInputs, rejection: string, consequence: string): RejectedError {
+  return new RejectedError("KeyRejected", [
     `The store rejects the key in existingAccount of access ${inputs.logicalName} (${rejection}). ${consequence}`,
     step("Correct existingAccount and run pulumi up.", { do: "correct", input: "existingAccount" }),
     `To use this key anyway, for example because the old one has leaked, set ${overrideVariable}=false for that update.`,

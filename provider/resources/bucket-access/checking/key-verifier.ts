@@ -101,6 +101,17 @@ export class KeyVerifier {
     return KeyVerifier.of(ctx, access, granted, driver);
   }
 
+  /** For an adopted key where its state entry had it. The program may since have given the Driver another address. */
+  static atFormerPlace(
+    ctx: RunContext,
+    stored: CheckedInputs,
+    granted: GrantedCredentials | null,
+  ): KeyVerifier | undefined {
+    if (!KeyVerifier.triesAdopted(ctx, stored.driver)) return undefined;
+    // Without an address in the stored settings, the key is tried at the address that the workloads use.
+    return KeyVerifier.of(ctx, stored, granted, stored.driver);
+  }
+
   private static of(
     ctx: RunContext,
     access: CheckedInputs,
@@ -144,6 +155,20 @@ export class KeyVerifier {
       await sleep(Math.min(delay, deadline - Date.now()));
     }
     return undefined;
+  }
+
+  /**
+   * Garage can deny an unknown key as it denies one without rights. Either way, the application would lose its access.
+   *
+   * @param former The same key on the bucket that the access had so far.
+   * @returns The store's response if it keeps denying a listing that the former bucket allows.
+   */
+  async lastingDenial(former: KeyVerifier | undefined): Promise<string | undefined> {
+    const isDenied = ({ outcome }: ProbeResult) => outcome === "denied";
+    if (!isDenied(await this.probe()) || (await former?.probe())?.outcome !== "accepted") return undefined;
+    this.announceActivation();
+    const result = await this.probeWhile(isDenied, Date.now(), activationSeconds);
+    return isDenied(result) ? result.detail : undefined;
   }
 
   private announceActivation(): void {

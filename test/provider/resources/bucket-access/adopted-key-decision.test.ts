@@ -56,6 +56,9 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
     const after = (previous: AccessOutputs | undefined, inputs = access("works")) =>
       tried(() => tryNewKey(ctx, inputs, previous));
 
+    /** The trial of the key, which other accesses share, and then that of its right to the new bucket. */
+    const afterMove = ["works", "works"];
+
     it("if it is new or has changed, but not if the state has it", async () => {
       for (const previous of [
         undefined,
@@ -75,17 +78,17 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
         { driver: driver({ s3 }) },
         { driver: driver({ seed: "0", driverName: "other" }) },
       ])
-        assert.deepEqual(await after(access("works", before)), ["works"]);
+        assert.deepEqual(await after(access("works", before)), afterMove);
       const at = (path: string) => {
         const environment = { S3_DRIVER_S3_ENDPOINT: store.endpoint + path };
         return access("works", { driver: driver({ s3: undefined, verifyCredentials: true, environment }) });
       };
-      assert.deepEqual(await after(at("/old"), at("/new")), ["works"]);
+      assert.deepEqual(await after(at("/old"), at("/new")), afterMove);
     });
 
     it("again when the program accepts another store at the same address", async () => {
       const within = (scope: object) => storeScope.run(scope as never, () => after(access("works")));
-      assert.deepEqual([await within({ formerStore: "old" }), await within({})], [["works"], []]);
+      assert.deepEqual([await within({ formerStore: "old" }), await within({})], [afterMove, []]);
     });
 
     it("only if it is an S3 key that the program has supplied, and the Driver allows it", async () => {
@@ -128,7 +131,34 @@ describe("the key of existingAccount, with a fake store [DATA-014]", () => {
       const moved = access("malformedForR2", { bucketId: "scans" });
       assert.deepEqual(await tried(() => tryNewKey(ctx, access("malformedForR2"), moved)), [
         "malformedForR2",
+        "malformedForR2",
       ]);
+    });
+
+    it("on its old bucket, at the address in the state, if the new bucket denies it", async () => {
+      const before = access("works", { driver: driver({ s3: { endpoint: `${store.endpoint}/old` } }) });
+      const move = (atOld: Response, atNew: Response, inputs = access("works"), previous = before) => {
+        beginRun();
+        ctx.drivers.record(inputs.driver);
+        store.override = (_key, { url = "" }) => (url.startsWith("/old") ? atOld : atNew);
+        return tryNewKey(ctx, inputs, previous);
+      };
+      await assert.rejects(
+        move("works", "narrow"),
+        errorWith("KeyRejected", "can list its old bucket photos"),
+      );
+      for (const atOld of ["narrow", "unknown", "proxyDown"] as const) await move(atOld, "narrow");
+      await move("works", "proxyForbidden");
+      await move("works", "narrow", access("narrow"), access("works"));
+      await move("works", "narrow", access("works", { driver: driver({ verifyCredentials: false }) }));
+    });
+
+    it("until the new bucket allows it, because a store may apply rights late", async () => {
+      const inputs = access("works", { driver: driver({ retryBudgetSeconds: 60 }) });
+      store.override = (_key, { url = "" }) =>
+        url.startsWith("/photos") && store.requests.length < 5 ? "narrow" : undefined;
+      await tryNewKey(ctx, inputs, access("works", { bucketId: "scans" }));
+      assert.equal(store.requests.length, 5);
     });
 
     for (const [layout, entries] of [
