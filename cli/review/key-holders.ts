@@ -3,6 +3,7 @@ import { checksumAnnotation } from "../../provider/kubernetes/names";
 import { resourceTypes, typeName } from "../../provider/models/descriptors";
 import { isRecord, sameValue } from "../../provider/util/values";
 import type { PlannedState, PlannedStep } from "./preview";
+import { typeOfUrn } from "./resources";
 import { hiddenOrValue, readable } from "./values";
 import { isOfAppComponent } from "./written-inputs";
 
@@ -13,6 +14,12 @@ const podInputs: ReadonlyMap<string, string> = new Map([
   ["kubernetes:apps/v1:DaemonSet", "spec.template"],
   ["kubernetes:core/v1:Pod", "spec"],
   ["kubernetes:helm.sh/v3:Release", "values"],
+]);
+
+const restartingClaims: ReadonlySet<string> = new Set([
+  "cosi:objectstorage:BucketAccess",
+  "cosi:objectbucket:ObjectBucketClaim",
+  "cosi:deployment:DeploymentAccess",
 ]);
 
 export interface KeyHolder {
@@ -35,13 +42,16 @@ export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
   const secrets = steps.filter(({ type }) => resourceTypes.get(type)?.writesSecret !== undefined);
   const storedSecrets = inputsByPath(secrets.map(({ before }) => before));
   const plannedSecrets = inputsByPath(secrets.map(({ after }) => after));
-  const ofApps = inputsByPath(
-    secrets.filter(isOfAppComponent).flatMap(({ before, after }) => [before, after]),
+  const restarting = inputsByPath(
+    secrets
+      .filter((step) => isOfAppComponent(step) || isOfRestartingClaim(step))
+      .flatMap(({ before, after }) => [before, after]),
   );
   const references = Map.groupBy(steps.flatMap(secretReferences), ({ secret }) => secret);
   return (secret = "", isEarlier) => {
     const written = (isEarlier ? storedSecrets : plannedSecrets).get(secret);
-    const isManaged = written !== undefined && ofApps.has(secret) && written["restartWorkloads"] !== false;
+    const isManaged =
+      written !== undefined && restarting.has(secret) && written["restartWorkloads"] !== false;
     // Without the input, only the update that replaces a key restarts its workloads.
     const isRestarted = isManaged && (!isEarlier || written["restartWorkloads"] === true);
     const restarts = (step: PlannedStep) =>
@@ -58,6 +68,11 @@ export function holdersIn(steps: readonly PlannedStep[]): HoldersOf {
         losesNarrowedKey: isManaged,
       }));
   };
+}
+
+/** The claims of the frozen models restart nothing. */
+function isOfRestartingClaim({ before, after }: PlannedStep): boolean {
+  return restartingClaims.has(typeOfUrn((after ?? before)?.links.parent ?? ""));
 }
 
 function inputsByPath(states: readonly (PlannedState | undefined)[]): Map<string, PlannedState["inputs"]> {

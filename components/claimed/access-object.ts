@@ -17,6 +17,7 @@ import { replaceableKey, retainedOnlyWithComponent } from "../kubernetes/replace
 import { ProblemError } from "../kubernetes/validation";
 import { dataInputs, type SecretContent, type SecretKeysArgs } from "../secrets/secret-content";
 import type { ClaimBucket } from "./bucket-object";
+import type { RestartArgs } from "./restart-args";
 
 /** The model-specific fields of {@link AccessObjects}. */
 type ModelObjects = {
@@ -28,9 +29,10 @@ type ModelObjects = {
 export interface AccessParts<Account extends pulumi.CustomResource> {
   readonly api: ClaimedApi;
   readonly namespace: pulumi.Output<string>;
-  readonly args: SecretKeysArgs & {
-    readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
-  };
+  readonly args: SecretKeysArgs &
+    RestartArgs & {
+      readonly secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+    };
   readonly claim: pulumi.Resource & { readonly namespace: pulumi.Output<string> };
   readonly bucket: ClaimBucket<unknown>;
   readonly accessClass: pulumi.Resource;
@@ -112,6 +114,7 @@ export function writeAccess<Account extends pulumi.CustomResource>(
       ...dataInputs(content),
       annotations: args.secretAnnotations,
       labels: args.secretLabels,
+      restartWorkloads: args.restartWorkloads,
       finalizer: api.finalizers.secret,
       model: installation.model,
       stack: installation.owner,

@@ -9,6 +9,7 @@ import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
 import { requireSameNamespace, writeAccess } from "../claimed/access-object";
 import { requireSameDriver } from "../claimed/class-driver";
+import { restartInput, type RestartArgs } from "../claimed/restart-args";
 import { resolveAccessClass } from "../claimed/source";
 import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { nameFromUid, type MetadataArgs } from "../kubernetes/custom-resource";
@@ -33,7 +34,7 @@ export interface DeploymentAccessArgs extends DeploymentAccessOptions {
 }
 
 /** Access to a request's deployment, with credentials in a Secret. */
-export interface DeploymentAccessOptions extends MetadataArgs, ClusterArgs, SecretKeysArgs {
+export interface DeploymentAccessOptions extends MetadataArgs, ClusterArgs, SecretKeysArgs, RestartArgs {
   /** Namespace of the request. */
   namespace: pulumi.Input<string>;
   /** The request whose deployment the access is for. */
@@ -108,7 +109,7 @@ export class DeploymentAccess extends ComponentResource {
   readonly credentials: pulumi.Output<Record<string, Record<string, string>>>;
   /** When the driver granted the account, RFC 3339. */
   readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
+  /** Changes with the credentials. Put it in an annotation of a Pod template to let Pulumi roll out the Pods. */
   readonly checksum: pulumi.Output<string | null>;
 
   constructor(name: string, args: DeploymentAccessOptions, opts?: pulumi.ComponentResourceOptions) {
@@ -178,6 +179,7 @@ export class DeploymentAccess extends ComponentResource {
             parameters: deploymentAccessClass.parameters.apply((known) => known ?? {}),
             ...accountArgs,
             ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
+            ...restartInput(args),
             objects,
           },
           options,

@@ -12,3 +12,4 @@ export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";
 export { install, type InstallArgs } from "./installation";
 export { InvalidArgumentError } from "../kubernetes/validation";
+export type { RestartArgs } from "../claimed/restart-args";

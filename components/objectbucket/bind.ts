@@ -108,6 +108,7 @@ export function bind(
               .all([common.annotations, secretAnnotations])
               .apply(([shared, own]) => ({ ...shared, ...own })),
           }),
+      restartWorkloads: args.restartWorkloads,
       model: modelName,
     },
     { parent: component, dependsOn: [granted.resource], ...metadata },

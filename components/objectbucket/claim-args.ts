@@ -8,6 +8,7 @@ import type { RevokeNotFound } from "../../provider/keys/not-found";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import type { Suggested } from "../../provider/util/suggested";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
+import type { RestartArgs } from "../claimed/restart-args";
 import type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
@@ -18,7 +19,7 @@ import type { StorageClass } from "./storage-class";
 
 /** A claim for a bucket and its credentials. The class determines whether the bucket is new or existing. */
 export interface ObjectBucketClaimArgs
-  extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs, SecretContentArgs {
+  extends MetadataArgs, ClusterArgs, ModeArgs, ControllerArgs, SecretContentArgs, RestartArgs {
   /** Namespace of the claim, its Secret and its ConfigMap. It must exist. */
   namespace: pulumi.Input<string>;
   /**

@@ -15,3 +15,4 @@ export type { AdditionalBucketClaim } from "../claimed/additional-claims";
 export type { SecretContentArgs, SecretKeysArgs } from "../secrets/secret-content";
 export type { ControllerArgs, ModeArgs } from "../kubernetes/controller-mode";
 export type { Mode } from "../../provider/kubernetes/mode";
+export type { RestartArgs } from "../claimed/restart-args";

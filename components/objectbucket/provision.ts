@@ -12,6 +12,7 @@ import type { DeletionPolicy } from "../../provider/resources/bucket/state";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
 import { claimSettings } from "../claimed/claim-settings";
+import { restartInput } from "../claimed/restart-args";
 import { retainedByClass } from "../kubernetes/class-policy";
 import { asInput, modelInputs, optional, type ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
@@ -169,6 +170,7 @@ function grant(
       region: optional(pulumi.output(args.region ?? fallback("region"))),
       ...select(args, ["endpointOverride", "caBundle", "pathStyle", "revokeNotFound", "rotation"]),
       ...additionalBucketsOf(scope, args),
+      ...restartInput(args),
       ...(adopted === undefined
         ? {}
         : {

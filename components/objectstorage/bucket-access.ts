@@ -18,6 +18,7 @@ import { requireSameNamespace, writeAccess, type WrittenAccess } from "../claime
 import { additionalBucketsOf, type AdditionalBucketClaim } from "../claimed/additional-claims";
 import type { ClaimBucket } from "../claimed/bucket-object";
 import { requireSameDriver } from "../claimed/class-driver";
+import { restartInput, type RestartArgs } from "../claimed/restart-args";
 import { resolveAccessClass } from "../claimed/source";
 import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";
 import { rejectInMode, requireSameMode, type ControllerArgs } from "../kubernetes/controller-mode";
@@ -63,7 +64,7 @@ export interface BucketAccessArgs extends BucketAccessOptions {
 
 /** Access to a claim's bucket, with credentials in a Secret. */
 export interface BucketAccessOptions
-  extends MetadataArgs, ClusterArgs, ControllerArgs, SecretContentArgs, StoreBucketNameArgs {
+  extends MetadataArgs, ClusterArgs, ControllerArgs, SecretContentArgs, StoreBucketNameArgs, RestartArgs {
   /** Namespace of the claim. */
   namespace: pulumi.Input<string>;
   /** The claim whose bucket the access is for. */
@@ -222,7 +223,7 @@ export class BucketAccess extends ComponentResource {
   readonly expiry: pulumi.Output<string | null>;
   /** When the driver granted the account, RFC 3339. */
   readonly grantedAt: pulumi.Output<string | null>;
-  /** Changes with the credentials. Use it as a pod template annotation to roll out pods on rotation. */
+  /** Changes with the credentials. Put it in an annotation of a Pod template to let Pulumi roll out the Pods. */
   readonly checksum: pulumi.Output<string | null>;
 
   constructor(name: string, args: BucketAccessOptions, opts?: pulumi.ComponentResourceOptions) {
@@ -388,6 +389,7 @@ function directAccess(
           ...select(args, ["endpoint", "endpointOverride", "caBundle", "pathStyle", "region"]),
           ...select(args, ["revokeNotFound", "rotation", "existingAccount"]),
           ...additional,
+          ...restartInput(args),
           objects,
         },
         options,

@@ -6,6 +6,7 @@ import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/re
 import { NameGuard } from "../../provider/resources/kubernetes/name-guard";
 import { Secret } from "../../provider/resources/kubernetes/secret-resource";
 import { select } from "../../provider/util/select";
+import { restartInput } from "../claimed/restart-args";
 import {
   after,
   controlledInputs,
@@ -93,6 +94,7 @@ export function controlledAccess(
       "credentialsSecretName",
       "protocol",
       "serviceAccountName",
+      "restartWorkloads",
       ...secretArguments,
     ]);
     if (args.adopt === true && rotation !== undefined) {
@@ -142,6 +144,7 @@ export function controlledAccess(
           pulumi.output(select(bucketAccessClass, ["authenticationType", "parameters"])).apply(classDigest),
         ),
       workloadSecretName,
+      ...restartInput(args),
     },
     {
       ...controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),
@@ -195,6 +198,7 @@ export function controlledAccess(
       ...dataInputs(withClientVariables({ ...content, customEntries: customEntries(args) })),
       labels: args.secretLabels,
       annotations: args.secretAnnotations,
+      restartWorkloads: args.restartWorkloads,
       moves: true,
     },
     {

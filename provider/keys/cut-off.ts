@@ -2,7 +2,7 @@
 // of that in the preview. A preview does not contact the cluster, so the warning rests on the workloads in the state.
 import { checksumAnnotation } from "../kubernetes/names";
 import { describe, secretKind, type ObjectReference } from "../kubernetes/object";
-import type { AccessRecord } from "../run/access-records";
+import type { AccessRecord, Account } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { ExportedState } from "../run/stack-state";
 import { withCode } from "../util/errors";
@@ -25,7 +25,7 @@ export async function warnOfCutOff(
   const state = await ctx.state.read();
   // The workloads use the Secret in the state, even if this update moves it.
   const used = (await ctx.state.secretOf(component)) ?? secret;
-  if (state !== undefined && rollsOutAll(state, used)) return;
+  if (state !== undefined && rollsOutAll(state, used, replaced.account)) return;
   const text =
     `Workloads that use ${describe(secretKind, used)} without its podAnnotations will lose access, unless they ` +
     "restart or reload it within two minutes, because a new rotation.trigger also revokes a key that is in use. To " +
@@ -37,8 +37,9 @@ export async function warnOfCutOff(
  * True if the stack has workloads that name the Secret, and all of them have its `podAnnotations`. The new key changes
  * the checksum in those annotations, so Kubernetes replaces the Pods before the old key is revoked.
  */
-function rollsOutAll(state: ExportedState, secret: ObjectReference): boolean {
-  const checksum = state.surroundingsOfSecret(secret)?.checksum;
+function rollsOutAll(state: ExportedState, secret: ObjectReference, { credentials }: Account): boolean {
+  // The workloads of a claim have the `checksum` output of its access.
+  const checksum = state.surroundingsOfSecret(secret)?.checksum ?? credentials?.key.checksum;
   const marks = [checksumAnnotation(secret.name), ...(checksum ? [checksum] : [])];
   const workloads = state.workloadsMentioning(secret.name);
   return workloads.length > 0 && workloads.every(({ mentions }) => marks.some(mentions));

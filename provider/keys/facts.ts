@@ -185,7 +185,7 @@ export async function gatherReissueFacts(
   return withCluster(ctx, facts, async (client) => {
     const current = await findCurrentSecret(client, declared, earlier);
     const { secret, live } = current;
-    if (live === undefined || (declared === record.secret && awaitsAdoption(earlier, live))) return {};
+    if (live === undefined || (declared === record.appSecret && awaitsAdoption(earlier, live))) return {};
     const used = await listUsersOfSecrets(ctx, client, account, current, []);
     // A former Secret that still exists has been released, and its Pods may belong to other applications.
     const pods = used.secrets.flatMap((one) =>

@@ -37,7 +37,7 @@ export function notesIn<Key extends WaitingKey>({
  * use an earlier name, and a renamed component keeps the Secret that has its first name.
  */
 export function notesOf<Key extends WaitingKey>(
-  { record: { secret } }: Account,
+  { record: { appSecret: secret } }: Account,
   earlier: readonly WorkloadSecret[],
   unlisted: readonly UnlistedKey<Key>[],
 ): KeyNotes<Key> | undefined {

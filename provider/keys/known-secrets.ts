@@ -37,7 +37,7 @@ export async function findCurrentSecret(
 ): Promise<KnownSecret> {
   const declared = { secret, role: "current", live: await readSecret(client, secret) } as const;
   const isWritten = declared.live !== undefined && !awaitsAdoption(account, declared.live);
-  if (isWritten || secret !== account?.record.secret) return declared;
+  if (isWritten || secret !== account?.record.appSecret) return declared;
   let noted: KnownSecret | undefined;
   for (const name of await listUsedSecrets(client, secret.namespace)) {
     const other = { ...secret, name };

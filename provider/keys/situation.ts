@@ -105,7 +105,7 @@ export function losesRights({ account, key, successor }: Situation): boolean {
 }
 
 /**
- * Which changes of a Secret restart its workloads. Only the Secret of an app component has `restartWorkloads`.
+ * Which changes of a Secret restart its workloads. The frozen models and the core resources declare no Secret.
  *
  * - `always`: any change of the data. The program has asked for the restart, so the update fails without it.
  * - `byDefault`: a new key. A restart that is denied or unfinished leaves its Pods as Pods that nothing restarts.

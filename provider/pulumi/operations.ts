@@ -36,6 +36,7 @@ const optionNames: readonly string[] = [
   "nameIsSecret",
   "__secretTarget",
   "workloadSecret",
+  "__claimSecret",
   "__accessClassName",
   "__liveClass",
   "bucketRecord",

@@ -30,6 +30,8 @@ export interface WorkloadSecret {
   readonly ownerUid?: string | undefined;
   /** See `RestartMode` in keys/situation.ts. */
   readonly restartWorkloads?: boolean | undefined;
+  /** An object of a claim owns it, and the state of the access has its name. */
+  readonly isOfClaim?: true;
 }
 
 /** One state entry of an access, in the terms that both modes share. */
@@ -117,6 +119,8 @@ export interface ReplacedAccount {
   readonly granted?: GrantedCredentials | null;
   /** One of its additional buckets is replaced. */
   readonly losesBucket?: boolean;
+  /** Nothing but `rotation.everyDays` replaces it. */
+  readonly isScheduled?: boolean;
   /** The new account must be granted in the same store. */
   readonly store?: ExpectedStore | undefined;
 }
@@ -198,6 +202,8 @@ class Access {
   outlastsBucket = false;
   /** The account that stays valid until its replacement is in use. */
   replaced: ReplacedAccount | undefined;
+  /** The account of a claim's access that this run revokes before it grants the next one. */
+  deletedFirst: Account | undefined;
   /** The account that the program uses. With `--continue-on-error`, deletes run even if its grant failed. */
   current: Account | undefined;
   /** Must pass before anything of a replaced account is deleted. `diff` cannot make calls itself. */
@@ -213,6 +219,11 @@ class Access {
   /** The unlisted keys of an unfinished update that have turned out to be held, and that this one lists. */
   lateKeys: readonly WaitingKey[] = [];
   readonly #keys = new Map<string, KeyRecord>();
+
+  /** {@link secret}, unless it is a claim's. Only the Secret of an app component can be adopted, or move without its key. */
+  get appSecret(): WorkloadSecret | undefined {
+    return this.secret?.isOfClaim ? undefined : this.secret;
+  }
 
   /** Records the results of `check`. */
   declare(
@@ -230,6 +241,7 @@ class Access {
         | "hasStaleBucketList"
         | "outlastsBucket"
         | "replaced"
+        | "deletedFirst"
         | "precondition"
         | "verifiedRights"
         | "earlierUpdate"
@@ -264,6 +276,8 @@ class Access {
 interface KeyRecord {
   /** This run has revoked it, as a state entry or as a waiting key. */
   readonly revokedAs?: "entry" | "waiting";
+  /** A scheduled rotation has granted nothing, so the new state entry has this key too. */
+  readonly isKept?: true;
   /** What an error can say about the key. `valid`: the store has confirmed that it has the account. */
   readonly validity?: "valid" | "adopted" | "revokeStarted" | "revoked";
 }
@@ -349,6 +363,18 @@ export class AccessRecords {
     if (!containsUnknown(secret))
       record.declare({ secret: { ...secret, name: known?.name ?? secret.name }, component: urn });
     this.#records.set(urn, record);
+  }
+
+  /** Records the Secret that the component of a claim writes for its access. */
+  declareClaimSecret(record: AccessRecord, secret: WorkloadSecret, ownerUid: string): void {
+    if (containsUnknown([secret, ownerUid])) return;
+    record.declare({ secret: { ...secret, isOfClaim: true } });
+    this.#records.set(`${ownerUid}/${secret.name}`, record);
+  }
+
+  /** The record of the access whose key a claim's Secret gets, if this run has checked that access. */
+  ofClaimSecret({ owner, name }: DataObjectContent): AccessRecord | undefined {
+    return this.#records.get(`${owner?.uid ?? ""}/${name}`);
   }
 
   /** Records the checked Secret, which keeps its default name when the component is renamed. */

@@ -32,6 +32,8 @@ export interface Options {
   readonly __secretTarget?: SecretTarget;
   /** The Secret of an app component. */
   readonly workloadSecret?: WorkloadSecret;
+  /** Present if the component of a claim writes the key to a Secret whose workloads a rotation restarts. */
+  readonly __claimSecret?: Pick<WorkloadSecret, "restartWorkloads">;
   /** The class of an AppBucket's access in controller mode, which the replacement of its claim checks beforehand. */
   readonly __accessClassName?: string;
   /** Where to read an access's class in the cluster, if the program has only the name of the class. */

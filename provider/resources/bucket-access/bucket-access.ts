@@ -227,6 +227,8 @@ export interface BucketAccessArgs extends BucketSecretOptions {
   originNamespace?: pulumi.Input<string>;
   /** The Secret that an AppBucket writes the key to. @internal */
   workloadSecret?: DeepInput<WorkloadSecret>;
+  /** The `restartWorkloads` of a claim's component. @internal */
+  __claimSecret?: pulumi.Input<object>;
   /** A `LiveClass` to read before each grant. @internal */
   __liveClass?: pulumi.Input<object>;
   /** A `SecretTarget` to verify before the create. @internal */

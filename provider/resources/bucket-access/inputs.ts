@@ -33,7 +33,10 @@ export interface AdditionalBucketInput {
  * before `check`, and the provider reads them from `history.options`.
  */
 export interface AccessInputs
-  extends SecretOptions, ReplacingInputs, Pick<Options, "nameIsSecret" | "workloadSecret" | "__liveClass"> {
+  extends
+    SecretOptions,
+    ReplacingInputs,
+    Pick<Options, "nameIsSecret" | "workloadSecret" | "__claimSecret" | "__liveClass"> {
   driver: DriverReference;
   logicalName: string;
   parent?: string;

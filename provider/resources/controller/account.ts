@@ -1,5 +1,5 @@
 import { pathOf } from "../../kubernetes/object";
-import type { Account, KeyTerms } from "../../run/access-records";
+import type { Account, KeyTerms, WorkloadSecret } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { notesIn } from "../../keys/key-notes";
 import { keyTimesOf } from "../../keys/key-times";
@@ -15,7 +15,7 @@ export function accountOf(
   access: ControlledInputs & Partial<ControlledOutputs> & { objectName: string },
 ): Account<WaitingObject> {
   const { kubernetes, namespace, objectName: name, accountId = "", uid = "", checksum = null } = access;
-  const { workloadSecretName, secretName, claimUid } = access;
+  const { secretName, claimUid } = access;
   const { accessSecretKey, accessToken } = access.credentials ?? {};
   const login = [accessSecretKey ?? accessToken ?? ""].filter((value) => value !== "");
   const key = {
@@ -41,11 +41,9 @@ export function accountOf(
     component: access.resource,
     // Before the first rotation, Pods may use the controller's own Secret.
     secrets: [
-      ...(workloadSecretName === undefined
-        ? []
-        : [{ kubernetes, namespace, name: workloadSecretName, ownerUid: claimUid }]),
-      ...(secretName === undefined ? [] : [{ kubernetes, namespace, name: secretName }]),
-    ],
+      workloadSecretOf(access),
+      secretName === undefined ? undefined : { kubernetes, namespace, name: secretName },
+    ].filter((secret) => secret !== undefined),
     credentials: access.ready === true ? { login, areIn, key } : undefined,
     waitingKeys: waitingKeysOf(access),
     notes: notesIn(access),
@@ -54,6 +52,12 @@ export function accountOf(
       lackSomeOf: (other) => rights !== undefined && gainedRights(rights, other, { isKey: true }).length > 0,
     },
   };
+}
+
+/** The second Secret, which this package writes beside the controller's. */
+export function workloadSecretOf(access: ControlledInputs): WorkloadSecret | undefined {
+  const { kubernetes, namespace, workloadSecretName: name, claimUid: ownerUid } = access;
+  return name === undefined ? undefined : { kubernetes, namespace, name, ownerUid };
 }
 
 /** Unknown if the class could not be read before the grant. */

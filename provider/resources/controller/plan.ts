@@ -29,7 +29,8 @@ import { warnOfEditedClass } from "./class-drift";
 import { requireCreatableSuccessor } from "./creation-checks";
 import { bucketOf, type ControlledKind, type MoveAdvice, type Replacement } from "./kind";
 import { Observer } from "./observe";
-import { accountOf } from "./account";
+import { declareClaimSecret } from "../claim-key";
+import { accountOf, workloadSecretOf } from "./account";
 import { announceWaitingKeys } from "../../keys/waiting-list";
 import { warnOfGap } from "../../keys/messages";
 import { retainIncomplete } from "./object-bucket-conflicts";
@@ -61,6 +62,9 @@ export function check(
     history.options.workloadSecret,
   );
   const failures = new CheckFailures();
+  const secret = workloadSecretOf(inputs);
+  const written = secret && { secret, ownerUid: secret.ownerUid ?? "" };
+  declareClaimSecret(ctx, failures, history, written, (entry) => accountOf(ctx, entry));
   failures.validate("namespace", namespace, namespaceProblem);
   failures.validate("name", name, objectNameProblem);
   failures.validate("rotation", inputs.rotation, rotationProblem);

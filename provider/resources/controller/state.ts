@@ -7,7 +7,7 @@ import type { DeleteStep, History, Options } from "../../run/steps";
 
 /** Inputs of a claim or access that the cluster's controller provisions. */
 export interface ControlledInputs
-  extends ReplacingInputs, Pick<Options, "workloadSecret" | "__accessClassName"> {
+  extends ReplacingInputs, Pick<Options, "workloadSecret" | "__claimSecret" | "__accessClassName"> {
   mode: "controller";
   kubernetes: KubernetesTarget | null;
   /** `<organization>/<project>/<stack>`. */

@@ -93,6 +93,8 @@ export interface DeploymentAccessArgs {
   existingAccount?: ExistingDeploymentAccount;
   /** The Secret that an AppDatabase writes the credentials to. @internal */
   workloadSecret?: DeepInput<WorkloadSecret>;
+  /** The `restartWorkloads` of a claim's component. @internal */
+  __claimSecret?: pulumi.Input<object>;
   /** A `SecretTarget` to verify before the create. @internal */
   __secretTarget?: pulumi.Input<object | undefined>;
   /** A `LiveClass` to read before each grant. @internal */

@@ -54,11 +54,11 @@ export function announceRestart(
 }
 
 /** Returns the content to write, marked if the write requires a restart. */
-export async function withPendingRestart(
+export async function withPendingRestart<Given extends Content>(
   client: KubernetesClient,
-  content: Content,
+  content: Given,
   change: KeyChange,
-): Promise<Content> {
+): Promise<Given> {
   const mode = restartModeOf(content);
   if (mode === "never" || (mode === "byDefault" && !mayReplaceKey(change))) return content;
   if (mode === "always") await requireRestartRights(client, content);
@@ -74,7 +74,8 @@ export async function withPendingRestart(
   // Pods need a restart, because they have read an earlier Secret of this name that was deleted.
   if (users === undefined || (found === undefined && !users.some(isRunning))) return content;
   // The first write to a Secret of the user replaces a key that stays valid.
-  const isAdoption = found !== undefined && found.metadata.annotations?.[resourceAnnotation] === undefined;
+  const hasWriter = (content.owner ?? found?.metadata.annotations?.[resourceAnnotation]) !== undefined;
+  const isAdoption = found !== undefined && !hasWriter;
   const mark = restartMark(found, users, { avoidsDowntime: mode === "byDefault" && isAdoption });
   return { ...content, annotations: { ...content.annotations, ...mark } };
 }
@@ -155,7 +156,9 @@ function isLeftToDelete(ctx: RunContext, mode: RestartMode, access: AccessRecord
 /** No later step keeps the old key valid, unless it is the user's own, or the unreadable state hides such a step. */
 function defaultScopeOf(written: KubernetesObject, access: AccessRecord | undefined) {
   const avoidsDowntime = isAvoidingDowntime(written) || access?.earlierUpdate === "unknown";
-  return { avoidsDowntime, includesKeyless: false, component: access?.component };
+  const [before, after] = [access?.deletedFirst, access?.current].map((account) => account?.buckets[0]);
+  const includesKeyless = before !== undefined && before !== after;
+  return { avoidsDowntime, includesKeyless, component: access?.component };
 }
 
 /**

@@ -7,6 +7,7 @@ import {
   type DataObjectInputs,
   type DataOwner,
 } from "../../kubernetes/data-object-format";
+import type { KubernetesClient } from "../../kubernetes/client";
 import { forceDeleteCommand } from "../../kubernetes/delete-advice";
 import { identityChanges, isRecreated, keepUid } from "../../kubernetes/identity";
 import { isRejection } from "../../kubernetes/kubernetes-error";
@@ -40,6 +41,14 @@ export interface DataObjectArgs {
   finalizer?: string | undefined;
 }
 
+/** What a kind adds to one write. */
+export interface WriteSteps {
+  /** Returns the content to write. */
+  before(client: KubernetesClient, content: DataObjectInputs): Promise<DataObjectInputs>;
+  /** If this fails, the next update repeats the write. */
+  after(client: KubernetesClient, written: KubernetesObject): Promise<void>;
+}
+
 interface DataObjectKind<Inputs, Outputs> {
   readonly format: DataFormat;
   /** Inputs that `read` returns. */
@@ -53,6 +62,11 @@ interface DataObjectKind<Inputs, Outputs> {
   readonly remember?: (data: Record<string, string>) => void;
   /** Updates related objects around a write. */
   readonly hooks?: (inputs: Inputs) => SecretHooks | undefined;
+  readonly writeSteps?: (inputs: Inputs, method: "create" | "update") => WriteSteps;
+  /** Further drift of the live object. */
+  readonly driftOf?: (found: KubernetesObject) => string[];
+  /** Receives the object before it is deleted. */
+  readonly beforeDelete?: (found: KubernetesObject) => void;
 }
 
 /** Logic of Secret and ConfigMap. It updates in place, repairs drift and never adopts a foreign object. */
@@ -76,12 +90,15 @@ export function dataObjectProvider<
     // An adopted key has no known time, and may come with its Secret, which the adoption must leave unchanged.
     const isAdoption = former === undefined && ctx.accesses.accountIn(inputs)?.times?.issuedAt === null;
     const annotated = isAdoption ? { ...inputs, __customEntries: undefined } : withKeyTimes(ctx, inputs);
+    const steps = kind.writeSteps?.(inputs, former === undefined ? "create" : "update");
+    const prepared = (await steps?.before(client, annotated)) ?? annotated;
     let written: KubernetesObject | undefined;
     try {
       const hooks = kind.hooks?.(inputs);
       await hooks?.prepare();
-      written = await createOrUpdate(client, format, annotated, former);
+      written = await createOrUpdate(client, format, prepared, former);
       await hooks?.writeStatus?.("written");
+      await steps?.after(client, written);
     } catch (error) {
       if (written === undefined && isRejection(error)) throw error;
       // The object may exist, so keep the resource in the state.
@@ -168,7 +185,7 @@ export function dataObjectProvider<
           "is being deleted; `pulumi up` writes it again with the same content",
         );
       }
-      const drift = driftOf(format, found, props);
+      const drift = [...driftOf(format, found, props), ...(kind.driftOf?.(found) ?? [])];
       drift.push(...((await kind.hooks?.(props)?.detectDrift?.()) ?? []));
       const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
@@ -199,6 +216,7 @@ export function dataObjectProvider<
         ctx.log.warn(name, pathOf(props), `was not deleted, because this stack does not own it${advice}`);
         return;
       }
+      kind.beforeDelete?.(found);
       await removeDataObject(client, format, props, found);
     },
   };

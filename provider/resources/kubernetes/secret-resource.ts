@@ -10,6 +10,8 @@ export interface SecretArgs extends DataObjectArgs {
   priorData?: pulumi.Input<Record<string, string>> | undefined;
   /** The standard entries that the program or the driver defines. @default unknown */
   __customEntries?: pulumi.Input<string> | undefined;
+  /** @default a new key restarts the workloads, if its access has declared this Secret */
+  restartWorkloads?: pulumi.Input<boolean> | undefined;
   /** On a rename, creates the new Secret before deleting the old one. @default false */
   moves?: boolean | undefined;
   /** API model whose objects report the Secret in their status. @default none */

@@ -1,5 +1,6 @@
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
+import { rememberRevokedKeys } from "../../keys/revoked-keys";
 import { secretFormat, type DataObjectInputs } from "../../kubernetes/data-object-format";
 import { dataObjectKeys, dataObjectOutputs, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
@@ -9,6 +10,8 @@ import { processContext } from "../../run/process-context";
 import { select } from "../../util/select";
 import { secretOutput } from "../../util/values";
 import { secretHooks } from "../model-registry";
+import { announceRestart, restartDrift } from "./app-secret-restart";
+import { restartSteps } from "./claim-secret-restart";
 import { dataObjectProvider } from "./data-object";
 
 export interface SecretInputs extends DataObjectInputs {
@@ -16,6 +19,7 @@ export interface SecretInputs extends DataObjectInputs {
   model?: string | null;
   /** `<organization>/<project>/<stack>`. Absent in older state. */
   stack?: string | null;
+  restartWorkloads?: boolean;
 }
 
 type SecretOutputs = SecretInputs & DataObjectRecord;
@@ -25,6 +29,7 @@ const inputKeys = [
   "moves",
   "model",
   "stack",
+  "restartWorkloads",
   "__customEntries",
 ] as const satisfies readonly (keyof SecretInputs)[];
 
@@ -32,7 +37,7 @@ function outputsOf(outputs: SecretOutputs): SecretOutputs {
   const { data, moves, model, stack } = outputs;
   return {
     ...dataObjectOutputs(outputs),
-    ...select(outputs, ["__nextRotation", "__customEntries"]),
+    ...select(outputs, ["restartWorkloads", "__nextRotation", "__customEntries"]),
     data: secretOutput(data),
     moves: moves ?? false,
     model: model ?? null,
@@ -44,17 +49,30 @@ export function createProvider(ctx: RunContext) {
   const written = dataObjectProvider<SecretInputs, SecretOutputs>(ctx, {
     format: secretFormat,
     inputKeys,
-    changing: ["model"],
+    changing: ["model", "restartWorkloads"],
     outputsOf,
     mayHaveTwoEntries: ({ moves }) => moves === true,
     remember: (values) => {
       rememberCredentials(ctx.log, values);
     },
     hooks: (inputs) => hooksOf(ctx, inputs),
+    writeSteps: (inputs, method) => restartSteps(ctx, inputs, method),
+    driftOf: restartDrift,
+    beforeDelete: (found) => {
+      rememberRevokedKeys(ctx, found);
+    },
   });
 
   return hosted<SecretInputs, SecretOutputs>(ctx, {
     ...written,
+
+    async check(olds, news) {
+      const result = await written.check(olds, news);
+      const access = result.inputs && ctx.accesses.ofClaimSecret(result.inputs);
+      if (result.inputs !== undefined && access !== undefined)
+        announceRestart(ctx, olds, result.inputs, access);
+      return result;
+    },
 
     async diff(id, olds, news) {
       const plan = await written.diff(id, olds, news);

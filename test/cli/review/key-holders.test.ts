@@ -25,6 +25,45 @@ function secret(more: object = {}) {
   return step("update", "pulumi-nodejs:dynamic/cosi/kubernetes:Secret", "photos", own, own, { parent });
 }
 
+describe("the workloads that hold the key of a claim, in a review", () => {
+  function disrupted(component: string, restartWorkloads?: boolean): number {
+    const links = { parent: `urn:pulumi:prod::shop::cosi:${component}::photos` };
+    const objects = { access: { namespace: "shop" }, secretName: "photos" };
+    const [before, after] = [1, 2].map((trigger) => ({
+      name: `k${trigger}`,
+      rotation: { trigger },
+      objects,
+    }));
+    const access = step("replace", languages.TypeScript("BucketAccess"), "photos", before, after, {
+      ...links,
+      outputs: { accountId: "k1" },
+    });
+    const own = { namespace: "shop", name: "photos", restartWorkloads };
+    return findingsOf(
+      { ...access, replaceReasons: ["rotation"] },
+      step("update", "pulumi-nodejs:dynamic/cosi/kubernetes:Secret", "photos", own, own, links),
+      web(),
+    ).filter(({ category }) => category === "workload-disrupted").length;
+  }
+
+  for (const component of [
+    "objectstorage:BucketAccess",
+    "objectbucket:ObjectBucketClaim",
+    "deployment:DeploymentAccess",
+  ]) {
+    it(`reports those of ${component} only with restartWorkloads: false`, () => {
+      assert.deepEqual(
+        [disrupted(component), disrupted(component, true), disrupted(component, false)],
+        [0, 0, 1],
+      );
+    });
+  }
+
+  it("reports those of a frozen model, which restarts nothing", () => {
+    assert.equal(disrupted("cosi20200708:BucketAccessRequest"), 1);
+  });
+});
+
 for (const type of [
   languages.TypeScript("BucketAccess"),
   "pulumi-nodejs:dynamic/cosi/controller:BucketAccess",

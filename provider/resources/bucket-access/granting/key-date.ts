@@ -20,7 +20,7 @@ export async function keyDate(
 ): Promise<Pick<GrantedAccount, "__adoptedAt">> {
   const { record, secrets } = accountOf(ctx, inputs);
   // The Secret of a claim's access is as new as its first key, so only a later key needs a date.
-  const secret = record.secret ?? (record.replaced && secrets[0]);
+  const secret = record.appSecret ?? (record.replaced && secrets[0]);
   if (secret === undefined || (adopted(inputs) !== undefined && !isNewToPods(ctx, inputs, account)))
     return {};
   try {

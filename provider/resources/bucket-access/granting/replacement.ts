@@ -186,7 +186,7 @@ async function guardFirstGrant(ctx: RunContext, inputs: CheckedInputs, account: 
   // A claim whose bucket this run has created cannot have an earlier key.
   const isNewBucket = ctx.records.bucketByName(inputs.driver, inputs.bucketName).createdBy !== undefined;
   if (inputs.objects !== undefined && isNewBucket) return;
-  const mayBeOldComponent = account.record.secret !== undefined && !isNewBucket;
+  const mayBeOldComponent = account.record.appSecret !== undefined && !isNewBucket;
   // The component's Secret is in the state, but `check` has received no state for its access, as under `--replace`. After
   // a rename, neither the account's name nor the Secret's annotation matches the program, so only that entry shows the key.
   const stored =

@@ -30,7 +30,14 @@ import { keepIdentity, referenceOutput } from "../../driver/driver-reference";
 import { CheckFailures, choiceProblem } from "../../../pulumi/check-failures";
 import { withSecretParameters } from "../../../pulumi/secret-input";
 import { select } from "../../../util/select";
-import { containsUnknown, isUnknown, sameValue, withoutNulls, isRecord } from "../../../util/values";
+import {
+  containsUnknown,
+  isUnknown,
+  sameValue,
+  withoutNulls,
+  isRecord,
+  unknownValue,
+} from "../../../util/values";
 import { validateClass } from "../../../lifecycle/invalid-class";
 import { keepObjects } from "../../../lifecycle/objects";
 import { nameProblem } from "../../../contracts/fields/naming";
@@ -42,6 +49,8 @@ import { permissionsProblem } from "../../../contracts/cosi-2020-07/permissions"
 import { checkEnforcedRights, keyPrefixOf } from "./enforced-rights";
 import { checkAdditionalBuckets } from "./additional-buckets";
 import { classInputs, declaredTerms } from "./class-drift";
+import { declareClaimSecret } from "../../claim-key";
+import { accountOf } from "../granting/replacement";
 import { recordClass } from "../granting/current-class";
 import {
   secretOptionNames,
@@ -102,6 +111,7 @@ export function check(
   if (!isNew(history) && !isUnknown(news.rotation))
     announceDueChange(ctx, news.logicalName, "The rotation", rotationTime(olds.rotationSince, news.rotation));
   ctx.accesses.declareSecret(record, news.parent ?? "", workloadSecret);
+  declareClaimSecret(ctx, failures, history, claimSecretOf(inputs), (entry) => accountOf(ctx, entry));
   // Only a new access gets its own folder for the ServiceAccount's token. Changing the path of an existing one would
   // restart its Pods.
   const tokenFile = isNew(history) ? newTokenFile(inputs, history.options) : olds.tokenFile;
@@ -225,6 +235,16 @@ function declareAccount(
       "DuplicateName",
     );
   ctx.objectUsage.declare(inputs.objects, resourceIds);
+}
+
+function claimSecretOf({ objects }: AccessInputs) {
+  if (objects === undefined) return undefined;
+  // A preview may know none of the objects.
+  const { kubernetes, access, secretName: name } = objects;
+  const [namespace, ownerUid] = isRecord(access)
+    ? [access.namespace, access.uid]
+    : [unknownValue, unknownValue];
+  return { secret: { kubernetes, namespace, name }, ownerUid };
 }
 
 /** Reports a Secret that two accesses share, before the second account is granted. */

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { mock } from "node:test";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
+import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { bucketAccessClassKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { s3Client } from "../../../../tools/local/stores/clients";
@@ -13,6 +15,7 @@ import {
 } from "../../../support/models/controller-mode/environment";
 import type { Declaration, Executor, StackExecutor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
+import { built } from "../../../support/sequences/memory/built";
 import { keyInSecret } from "../../../support/stores/probes";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 
@@ -142,6 +145,78 @@ describe("a rotation without any set-up in controller mode, with a stand-in cont
     assert.match(await up("failed", claim({ trigger: 1 }), retaining(2)), /error: \[OldKeyInUse\].*\/web/);
     assert.deepEqual([await works(old), await works(await secret())], [false, true]);
     await up("succeeded", claim({ trigger: 1 }), retaining(2));
+  });
+
+  describe("with a BucketAccess of the program", () => {
+    async function upAccess(expected: "succeeded" | "failed", args: object): Promise<string> {
+      const common = { namespace, mode: "controller" };
+      const program = [
+        {
+          type: "objectstorage.BucketClaim",
+          name: "claim",
+          args: { ...common, bucketClassName: "safe", protocols: ["S3"] },
+        },
+        {
+          type: "objectstorage.BucketAccess",
+          name: "access",
+          args: {
+            namespace,
+            bucketClaim: { $resource: "claim" },
+            bucketAccessClassName: namespace,
+            credentialsSecretName: "of-controller",
+            ...args,
+          },
+        },
+      ];
+      const { status, output } = await stack.run({
+        command: "up",
+        program,
+        variables: env.cluster.variables,
+      });
+      assert.equal(status, expected, output);
+      return output;
+    }
+    const providers = built("provider/kubernetes/client") as { KubernetesClient: typeof KubernetesClient };
+    const second = { secretName: "photos", extraKeys: ["aws-environment"] };
+
+    it("restarts the Deployment of the second Secret after a trigger and another class", async () => {
+      await upAccess("succeeded", second);
+      web = await FakeDeployment.start(env.client, { namespace, name: "web", secret: "photos" });
+      for (const more of [{}, { bucketAccessClassName: "keys" }]) {
+        await nextSecond();
+        const old = web.variables;
+        await upAccess("succeeded", { ...second, rotation: { trigger: 1 }, ...more });
+        await web.recover();
+        assert.deepEqual([await works(old), await works(web.variables)], [false, true]);
+      }
+    });
+
+    it("never writes or restarts for the controller's Secret, and fails once if a trigger ends its key under Pods", async () => {
+      assert.match(await upAccess("failed", { restartWorkloads: true }), /restartWorkloads.*Set secretName/);
+      await upAccess("succeeded", { restartWorkloads: false });
+      const secrets = await env.client.list(secretKind, { namespace });
+      assert.deepEqual(
+        secrets.map(({ metadata }) => metadata.name),
+        ["of-controller"],
+      );
+      await upAccess("succeeded", { ...second, restartWorkloads: true });
+      const old = await secret();
+      web = await FakeDeployment.start(env.client, { namespace, name: "web", secret: "of-controller" });
+      await nextSecond();
+
+      const patch = mock.method(providers.KubernetesClient.prototype, "patch");
+      const leak = { ...second, rotation: { trigger: 1, waitSeconds: 1 } };
+      assert.match(await upAccess("failed", leak), /error: \[OldKeyInUse\].*\/web/);
+      assert.deepEqual(
+        [await works(old), await works(await secret()), await web.restarts()],
+        [false, true, 0],
+      );
+      const annotated = patch.mock.calls.flatMap(({ arguments: [kind, { name }, body] }) =>
+        kind.kind === "Secret" && fieldAt(body, "metadata", "annotations") !== undefined ? name : [],
+      );
+      assert.deepEqual([...new Set(annotated)], ["photos"]);
+      await upAccess("succeeded", leak);
+    });
   });
 
   it("restarts a Deployment for the key of a replaced ObjectBucketClaim", async () => {

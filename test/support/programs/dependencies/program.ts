@@ -174,6 +174,6 @@ unmarked("core", ({ from, text }) => {
   ${declare("AppBucketAccess", "cosi-reader", "bucket", "clusterUid additionalBuckets")};
   const bucketClaim = ${declare("objectstorage.BucketClaim", "cosi", 'namespace, mode, bucketClassName: "gold", protocols', "deletionPolicy settings bucketNamePrefix")};
   ${declare("objectstorage.BucketAccess", "cosi", 'namespace, bucketClaim, bucketAccessClassName: "keys", credentialsSecretName: "cosi"', "additionalBucketClaims revokeNotFound")};
-  ${declare("objectbucket.ObjectBucketClaim", "rook", 'namespace, mode, storageClassName: "gold", generateBucketName: "rook"', "additionalBucketClaims revokeNotFound reclaimPolicy settings endpoint")};
+  ${declare("objectbucket.ObjectBucketClaim", "rook", 'namespace, mode, storageClassName: "gold", generateBucketName: "rook"', "additionalBucketClaims revokeNotFound reclaimPolicy settings endpoint restartWorkloads")};
 }
 `;

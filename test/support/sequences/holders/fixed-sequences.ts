@@ -20,6 +20,17 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     change-mode slot=a mode=ro; up; wait hours=25; up; change-bucket slot=a bucket=logs; up`,
     "succeeded 0, succeeded 0, succeeded 0, failed 0, succeeded 0",
   ),
+  "restart the Deployment of a claim's access, and fail once for a Job after a trigger or a narrowing":
+    staging(
+      `add-claim slot=a access=rw; set-rotation of=a days=1; up; start-pods of=a kind=plain; change-trigger of=a; up
+    start-pods of=a kind=job; change-mode slot=a mode=ro; wait hours=25; up-twice`,
+      "succeeded 0, failed 0, succeeded 0",
+    ),
+  "grant nothing for a disabled account whose schedule is due, and rotate it a period later": staging(
+    `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain; wait hours=25
+    change-account slot=a what=status; wait hours=25; up`,
+    "succeeded 0, succeeded 0",
+  ),
   "restart the Deployments of a database and of its reader by default": staging(
     `toggle-database; ${app}; start-pods of=database kind=plain; start-pods of=reader kind=sidecar
     change-trigger of=database; change-trigger of=reader; up`,

@@ -114,6 +114,7 @@ export function declarationsOf(program: Program, stores: Stores, stack: string):
           bucketAccessClass: { $resource: id },
           credentialsSecretName: firstName,
           extraKeys: ["aws-environment"],
+          restartWorkloads: access.restartWorkloads,
           serviceAccountName: serviceAccount,
           existingAccount: access.pastedKey?.given,
           rotation: accessArgs(bucket, access).rotation,

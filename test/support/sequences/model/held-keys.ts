@@ -159,7 +159,7 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   const awaited = leaving.filter(({ kind }) => kind === "annotated" || !isOverdue);
   if (awaited.length > 0) return `while ${names(awaited)} could still move`;
   // A key keeps the cause that an earlier program gave it.
-  const mayBeNarrowed = key.rightsLost === true && isApp(run, key);
+  const mayBeNarrowed = key.rightsLost === true && hasSecret(run, key);
   const isUrgent = key.triggerChanged === true || mayBeNarrowed;
   const mayRevoke =
     key.bucketChanged === true || (whenInUse === undefined ? isUrgent : whenInUse === "revoke");
@@ -278,13 +278,15 @@ function rotationOf({ stack }: Run, { place }: OldKey): RotationSpec {
   return accessAt(stack.program, place)?.rotation ?? {};
 }
 
-function isApp({ stack }: Run, { place }: OldKey): boolean {
-  return typeof place === "string" || bucketIn(stack.program, place.slot)?.isApp === true;
+function hasSecret({ stack }: Run, { place }: OldKey): boolean {
+  if (typeof place === "string") return true;
+  const bucket = bucketIn(stack.program, place.slot);
+  return bucket?.isApp === true || bucket?.isClaim === true;
 }
 
 function restartsOf(run: Run, key: OldKey): "always" | "byDefault" | "never" {
   const { restartWorkloads } = accessAt(run.stack.program, key.place) ?? {};
-  if (!isApp(run, key) || restartWorkloads === false) return "never";
+  if (!hasSecret(run, key) || restartWorkloads === false) return "never";
   return restartWorkloads === true ? "always" : "byDefault";
 }
 
@@ -318,7 +320,7 @@ function isRolledByUpdate(run: Run, key: OldKey, holder: Holder): boolean {
   // A restart cannot give the new key to a workload that names a former Secret.
   return (
     kind === "annotated" ||
-    (isApp(run, key) && isRestarted && kind !== "job" && !usesFormerSecret(holder, stateAfter))
+    (hasSecret(run, key) && isRestarted && kind !== "job" && !usesFormerSecret(holder, stateAfter))
   );
 }
 
