@@ -30,6 +30,8 @@ export interface Succession {
   readonly lineage: string;
   /** The name of the latest one, if it is known. */
   readonly replaces?: string | undefined;
+  /** `schedule` if nothing else replaces the latest one. The new login then stays disabled if that one is. */
+  readonly cause?: "schedule" | undefined;
   /** Comma-separated lineages that the access had if it was removed after a rename or a change of mode. */
   readonly formerLineages?: string | undefined;
   /** For the account's record, as {@link lineageIdFormat}. Unlike the first name, no other access has it. */

@@ -80,6 +80,11 @@ export class StackState {
     return (this.#skippingOption ??= findRunningCli().then((cli) => cli?.skippingOption));
   }
 
+  /** False only if this run is known to accept inputs that differ from its preview's. It does not start the CLI. */
+  async mayFollowPlan(): Promise<boolean> {
+    return (await findRunningCli())?.followsPlan ?? true;
+  }
+
   /** True if a stored Secret belongs to the component with this URN below the stack, under its name or an alias. */
   isOfComponent(secret: StoredSecret, component: string): boolean {
     return [component, ...(this.declared.get(component)?.aliases ?? [])].includes(secret.component);

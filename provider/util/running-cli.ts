@@ -10,6 +10,8 @@ export interface RunningCli {
   readonly stack: string | undefined;
   /** The option with which it skips some resources of the stack, if any. */
   readonly skippingOption: string | undefined;
+  /** It rejects any step that differs from a preview's plan. */
+  readonly followsPlan: boolean;
   /** Its working directory, if that can be read. */
   readonly folder: string | undefined;
 }
@@ -31,13 +33,17 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
   return undefined;
 }
 
-function optionsIn(args: string[]): Pick<RunningCli, "stack" | "skippingOption"> {
+function optionsIn(args: string[]): Pick<RunningCli, "stack" | "skippingOption" | "followsPlan"> {
   const options = { stack: { type: "string", short: "s" }, target: { type: "string", short: "t" } } as const;
   const { values } = parseArgs({ args, options, strict: false });
   const skipping = ["target", "target-replace", "exclude"].find((name) => name in values);
   return {
     stack: typeof values.stack === "string" ? values.stack.replace(/^=/, "") : undefined,
     skippingOption: skipping && `--${skipping}`,
+    // In its experimental mode, `pulumi up` makes a plan of its own preview.
+    followsPlan:
+      ["plan", "strict"].some((name) => name in values) ||
+      ["PULUMI_OPTION_PLAN", "PULUMI_OPTION_STRICT", "PULUMI_EXPERIMENTAL"].some((name) => process.env[name]),
   };
 }
 

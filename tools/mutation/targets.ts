@@ -59,6 +59,7 @@ export const targets: readonly Target[] = [
   ofAccess("adopting/adopted-key-trial", "adopted-key-decision"),
   ofAccess("checking/key-verifier", "key-verifier"),
   ofAccess("checking/probe-targets", "probe-targets"),
+  ofAccess("granting/restriction", "restriction"),
   guard("drivers/common/grant-secrets.ts"),
   guard("drivers/s3/core/read-back.ts"),
   guard("drivers/s3/backends/tag-limit.ts"),

@@ -23,7 +23,7 @@ import { explainOtherOwner } from "./ownership";
 import { withPreparedHint } from "./prepared";
 import { requireDropped } from "./read-back";
 import { formatRecord, requireSame, type AccountRecord } from "./record";
-import { carryRestrictions } from "./restrictions";
+import { carryDisabledLogin, carryRestrictions } from "./restrictions";
 import { newPassword } from "./scram";
 import type { Server } from "./server";
 import { kindOf, reasonOf, toDriverError } from "./server-error";
@@ -99,7 +99,10 @@ export class Accounts {
           const copied = await inside.transaction(async () => {
             // A client's open transaction could otherwise block the password change.
             await this.server.unblock(inside, writeLogin(inside, record, exists, verifier), session);
-            return old === undefined ? [] : this.#succeed(inside, session, old, record);
+            const disabled = await carryDisabledLogin(inside, record, succession);
+            return old === undefined
+              ? disabled
+              : [...disabled, ...(await this.#succeed(inside, session, old, record))];
           });
           const replaced = old && isSameAccess(old.record, record, succession) ? old.record : undefined;
           warnCaller(...copied, ...(await describeGrant(inside, record, replaced)));

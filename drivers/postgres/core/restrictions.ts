@@ -1,9 +1,10 @@
 // Carries the restrictions that were put on a login outside the driver over to the login that replaces it.
+import type { Succession } from "../../../provider/contracts/metadata";
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
 import { accountSettings } from "./account-parameters";
 import { tryMembership } from "./attempts";
-import type { Login } from "./catalog";
+import { findRole, type Login } from "./catalog";
 import { relativesOf } from "./families";
 import { disableAdvice } from "./login";
 import { useShortLockTimeout } from "./reassign";
@@ -59,6 +60,30 @@ export async function carryRestrictions(inside: Session, old: Login, next: Login
     for (const { name, isShared } of groups)
       if (isShared && name !== stableRoles(old.record).access) await tryMembership(inside, name, to);
   return copies.map(({ subject }) => subject);
+}
+
+/**
+ * Keeps a schedule from giving a working login to an application whose login an administrator has disabled. Any other
+ * rotation is how the user asks for one. Runs in the transaction that writes the new login, also in a repeated grant.
+ *
+ * @returns a warning if it has disabled the new login.
+ */
+export async function carryDisabledLogin(
+  inside: Session,
+  next: AccountRecord,
+  { cause, replaces }: Partial<Succession> = {},
+): Promise<string[]> {
+  if (cause !== "schedule" || replaces === undefined) return [];
+  const old = await findRole(inside, next.driver, replaces);
+  const { driver, deployment, leaving } = old?.record ?? {};
+  // `leaving` marks a login that an interrupted revoke has disabled.
+  if (old?.canLogin !== false || driver !== next.driver || deployment !== next.deployment || leaving)
+    return [];
+  await inside.query(sql`ALTER ROLE ${identifier(next.account)} NOLOGIN`);
+  return [
+    `login ${quote(next.account)} is disabled, like the login that it replaces. To enable it, run ` +
+      `\`${sql`ALTER ROLE ${identifier(next.account)} LOGIN`}\`, or change rotation.trigger`,
+  ];
 }
 
 /** The tables of `owner` in which it would lose rows if it had the restrictive policies of `role`. */

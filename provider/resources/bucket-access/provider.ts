@@ -26,6 +26,7 @@ import { inspectAccount } from "./checking/observation";
 import { check } from "./planning/plan";
 import { remove } from "./removing/remove";
 import { accountOf } from "./granting/replacement";
+import { findRestrictedAccount, keepRestrictedAccount } from "./granting/restricted-account";
 import type { AccessOutputs } from "./state";
 import { accessGuard, publishHiddenBucket } from "./checking/access-guard";
 import { inheritingKeys, revokingDueKeys, withConfirmedKeys, withSecretTerms } from "./removing/waiting-keys";
@@ -61,10 +62,11 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
         await requireSecretTarget(ctx, history);
         await requireRestorableSecret(ctx, history);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
+        const restricted = await findRestrictedAccount(ctx, inputs, history);
+        const obtain = () =>
+          restricted ? keepRestrictedAccount(ctx, restricted, inputs) : create(ctx, inputs, history);
         const result = await notingLogin(loginToReplace(ctx.accesses.at(history).replaced?.account), () =>
-          store.write(undefined, inputs, history.options, () =>
-            inheritingKeys(ctx, inputs, () => create(ctx, inputs, history)),
-          ),
+          store.write(restricted?.stored, inputs, history.options, () => inheritingKeys(ctx, inputs, obtain)),
         );
         return announceWrittenKey(ctx.accesses.at(history), inputs, result);
       }),

@@ -69,6 +69,14 @@ describe("the reader of the stack's state, under a fake CLI", function () {
     assert.equal(await optionOf("-stest", "--replace", urn, "--exclude-protected"), "unknown");
   });
 
+  it("finds whether the running CLI follows a plan", async () => {
+    const code = provider.replace(".resources()", ".mayFollowPlan()");
+    const follows = (...args: string[]) => read({}, args, "exit 1", code);
+    for (const args of [["--plan", "plan.json"], ["--plan=plan.json"], ["--strict"]])
+      assert.equal(await follows(...args), true);
+    assert.equal(await follows("--yes", "--refresh"), false);
+  });
+
   it("distinguishes an empty state from a failure, other output and another stack", async () => {
     const known = { name: "acme/shop/prod" };
     assert.deepEqual(await read(known, [], `echo '{ "deployment": {} }'`), []);

@@ -1,4 +1,5 @@
 // The operations after which the store and the state disagree about an account. Each ends with an update or a revert that settles it.
+import assert from "node:assert/strict";
 import { fieldAt } from "../../../provider/kubernetes/fields";
 import { bucketIn, type AccessSpec, type Program, type Slot } from "./model/program";
 import type { Session } from "./session";
@@ -31,6 +32,9 @@ export async function changeAccount(
   await session.administered();
   await session.run(refreshingUp);
   if (what !== "status") return true;
+  const deployed = session.model.state.some(({ outputs }) => outputs["accountId"] === key.accessKeyId);
+  // The program is applied, so nothing but a schedule can have replaced the key.
+  assert.ok(deployed, `the update has replaced the disabled account ${key.accessKeyId}`);
   await accounts.setStatus(key.accessKeyId, "enabled");
   Object.assign(key, { isDeleted: false, isDisabled: false });
   return session.administered();

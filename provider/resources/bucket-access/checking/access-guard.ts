@@ -1,4 +1,6 @@
 import type { ExpectedStore, Succession } from "../../../contracts/metadata";
+import { notesIn } from "../../../keys/key-notes";
+import { isTriggered } from "../../../keys/waiting-key";
 import { firstAccountOf } from "../../../run/resource-id";
 import type { RunContext } from "../../../run/context";
 import type { BucketRecordInput, Ownership } from "../../../run/store-records";
@@ -29,7 +31,7 @@ export function accessGuard(ctx: RunContext, rejectsKey?: (access: AccessOutputs
           : [news, ...(news.additionalBuckets ?? [])].map(
               ({ bucketId }) => [bucketId, ctx.bucketRecords.get(news.driver, bucketId)?.ownership] as const,
             ),
-      succession: news && successionOf(ctx, news),
+      succession: news && successionOf(ctx, news, olds),
       account: ownershipOfAccounts(olds, news),
       created: olds?.granted && retainedAccount(olds) === undefined ? "account" : undefined,
     }),
@@ -38,7 +40,7 @@ export function accessGuard(ctx: RunContext, rejectsKey?: (access: AccessOutputs
 }
 
 /** Tells the PostgreSQL driver which logins the new login succeeds, so that it can use the objects that they created. */
-function successionOf(ctx: RunContext, access: AccessInputs): Succession | undefined {
+function successionOf(ctx: RunContext, access: AccessInputs, olds?: AccessOutputs): Succession | undefined {
   const { driver, rotation } = access;
   const lineage = firstAccountOf(access);
   if (driver.contract !== "deployment.v1alpha1" || lineage === undefined) return undefined;
@@ -48,7 +50,15 @@ function successionOf(ctx: RunContext, access: AccessInputs): Succession | undef
     ? rotatedName(rotation.firstName, rotation.generation - 1)
     : undefined;
   const formerLineages = nonEmpty(possibleFirstNames(ctx, access).join());
-  return { lineage, replaces: ctx.accesses.of(access).replaced?.name ?? previous, formerLineages };
+  const { replaced } = ctx.accesses.of(access);
+  const noted = olds && notesIn(olds)?.replacedLogin;
+  const isScheduled = replaced ? replaced.isScheduled : noted && !isTriggered(noted.rotation, rotation);
+  return {
+    lineage,
+    replaces: replaced?.name ?? previous,
+    formerLineages,
+    ...(isScheduled && { cause: "schedule" }),
+  };
 }
 
 /**

@@ -2,6 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { identityChanges, isRecreated } from "../../../kubernetes/identity";
 import { warnOfGap } from "../../../keys/messages";
 import { permitEarlyRelease } from "../../../keys/revoke";
+import { isTriggered } from "../../../keys/waiting-key";
 import type { RunContext } from "../../../run/context";
 import { identifyAccess } from "../../../run/resource-id";
 import type { DiffStep } from "../../../run/steps";
@@ -69,7 +70,8 @@ export async function diff(
   if (rotates(olds, news)) {
     // Pulumi grants the new account first, and revokes the old one after all dependents have been updated.
     const rotated = { firstName: firstNameOf(olds), granted: olds.granted, store: storeOf(olds) };
-    record.expect({ replaced: { ...replacedAccount(ctx, olds), ...rotated } });
+    const isScheduled = !isTriggered(olds.rotation, news.rotation);
+    record.expect({ replaced: { ...replacedAccount(ctx, olds), ...rotated, isScheduled } });
     return { changes: true, replaces: ["rotation"], deleteBeforeReplace: false };
   }
   return planUpdate(ctx, record, olds, news, reason);

@@ -107,6 +107,7 @@ async function requireForcedGrant(
 
 function observeKey(ctx: RunContext, outputs: AccessOutputs, successor: Entry | undefined): Observations {
   if (retainedAccount(outputs) !== undefined) return observeAdoptedKey(ctx, outputs, successor);
+  if (ctx.accesses.of(outputs).key(outputs.name).isKept) return { shared: true };
   return {
     shared: isUsedElsewhere(ctx, outputs, outputs.accountId),
     replacement: sharesLogin(ctx, outputs) ? "sameKey" : undefined,

@@ -108,6 +108,7 @@ export async function simulatedExecutor({
       invocation.onExport?.();
       return Promise.resolve(exported);
     };
+    ctx.state.mayFollowPlan = () => Promise.resolve(false);
     ctx.state.skippingOption = () => Promise.resolve(invocation.targets && "--target");
     let running: ProgramRun | undefined;
     const restoreListeners = onUnhandledRejection((error) => {
