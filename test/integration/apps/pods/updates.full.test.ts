@@ -234,7 +234,7 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
   });
 
   describe("when a class changes", () => {
-    /** `idle` only names the Secret, so nothing should restart it. */
+    /** `idle` only names the Secret, so with `restartWorkloads: false` nothing should restart it. */
     const workloads = `
 const podAnnotations = { checksum: access.checksum };
 deployment("web", { envFrom, podAnnotations });
@@ -251,6 +251,7 @@ const access = new BucketAccess("photos", {
   bucketAccessClass: classes[${chosen}],
   credentialsSecretName: "photos",
   extraKeys: ["aws-environment"],
+  restartWorkloads: false,
   ${more}
 });
 const envFrom = [{ secretRef: { name: access.secretName } }];
@@ -259,7 +260,7 @@ ${workloads}`;
     const objectBucketClaim = (chosen: number) => `${driver}
 const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
 const classes = [0, 1].map((n) => new StorageClass("${app.namespace}-" + n, { driver, reclaimPolicy: "Retain" }));
-const access = new ObjectBucketClaim("photos", { namespace, storageClass: classes[${chosen}], generateBucketName: "photos" });
+const access = new ObjectBucketClaim("photos", { namespace, storageClass: classes[${chosen}], generateBucketName: "photos", restartWorkloads: false });
 const envFrom = [{ configMapRef: { name: access.configMapName } }, { secretRef: { name: access.secretName } }];
 ${workloads}`;
 
