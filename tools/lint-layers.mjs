@@ -21,6 +21,8 @@ const consumers = {
   cli: ["cli", "policy/resources", ...basics, ...descriptors, ...provider("plugin/stored-state")],
   // Recognizes `podAnnotations` in a workload.
   "cli/review": provider("kubernetes/names"),
+  // Removes a stored input.
+  "cli/repair-provider": provider("pulumi/internal-properties"),
   // Derives mock outputs with the providers' own functions.
   testing: ["testing", "provider"],
   // Calls a driver directly, also inside a pod.

@@ -1,3 +1,4 @@
+import { isServerId } from "../../provider/kubernetes/server-facts";
 import { accountNameOf } from "../../provider/contracts/cosi-2020-07/account-name";
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { ownerOf } from "../../provider/contracts/metadata";
@@ -92,7 +93,12 @@ export class States {
       this.drivers.push({ path: `${project}/${stack}/${nameOfUrn(urn)}`, properties });
     // A Driver's cluster is that of its store, which need not have the claims.
     const [clusterUid] = texts("objects.kubernetes.clusterUid", "kubernetes.clusterUid", "clusterUid");
-    if (typeName(type) !== "Driver" && clusterUid !== undefined && !this.clusters.has(clusterUid)) {
+    if (
+      typeName(type) !== "Driver" &&
+      clusterUid !== undefined &&
+      !isServerId(clusterUid) &&
+      !this.clusters.has(clusterUid)
+    ) {
       const target = (field: string) => texts(`objects.kubernetes.${field}`, `kubernetes.${field}`)[0];
       this.clusters.set(clusterUid, { kubeconfig: target("kubeconfig"), context: target("context") });
     }

@@ -126,8 +126,8 @@ export interface AppLoginArgs extends ClusterArgs, SecretKeysArgs {
    */
   secretLabels?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * Confirms that the Secret moves to another cluster. It is the UID of that cluster's `kube-system` namespace, and can
-   * be removed after the update.
+   * Confirms that the Secret moves to another cluster. It is the value that `ClusterChanged` prints,
+   * or the UID of that cluster's `kube-system` namespace. It is for one stack only, and can be removed after the update.
    *
    * @default the cluster that the state records
    */

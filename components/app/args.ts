@@ -127,8 +127,8 @@ export interface AppAccessArgs extends ClusterArgs, SecretContentArgs {
    */
   timeoutSeconds?: pulumi.Input<number>;
   /**
-   * With `driver`: confirms that the Secret moves to another cluster. It is the UID of that cluster's `kube-system`
-   * namespace, and can be removed after the update.
+   * With `driver`: confirms that the Secret moves to another cluster. It is the value that `ClusterChanged` prints,
+   * or the UID of that cluster's `kube-system` namespace. It is for one stack only, and can be removed after the update.
    *
    * @default the cluster that the state records
    */

@@ -77,9 +77,9 @@ export interface DefinitionsArgs extends ClusterArgs {
    */
   stackId?: pulumi.Input<string>;
   /**
-   * Confirms a move to a rebuilt cluster: the UID of its `kube-system` namespace. `pulumi up --refresh` then recreates the
-   * stack's objects there, with the same buckets and keys. Any other cluster is still rejected. The option can be removed
-   * after that update.
+   * Confirms a move to a rebuilt cluster: the value that `ClusterChanged` prints, or the UID of its `kube-system` namespace.
+   * `pulumi up --refresh` then recreates the stack's objects there, with the same buckets and keys. Any other cluster is
+   * still rejected. The value is for one stack only, and can be removed after that update.
    *
    * @default the cluster that the state records
    */

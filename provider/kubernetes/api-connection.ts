@@ -192,7 +192,7 @@ function bearerToken(user: Kubeconfig["user"]): string | undefined {
 }
 
 /** Returns a base64-encoded PEM. Inline data takes precedence over a file. */
-function pemOf(entry: Kubeconfig["cluster"], key: string): string | undefined {
+export function pemOf(entry: Kubeconfig["cluster"], key: string): string | undefined {
   const data = textOf(entry, `${key}-data`);
   if (data !== undefined) return data;
   const file = textOf(entry, key);

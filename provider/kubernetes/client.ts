@@ -12,6 +12,7 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "./object";
+import { serverId, type ServerFacts } from "./server-facts";
 import { SharedReads } from "./shared-reads";
 import type { ApiRequest, Transport } from "./transport";
 import { CosiError } from "../util/errors";
@@ -59,6 +60,7 @@ export class KubernetesClient {
   /** UID of the `kube-system` namespace, or `null` without permission to read it. */
   readonly clusterUid: string | null;
   readonly #transport: Transport;
+  #facts: ServerFacts | undefined;
   /** JSON of recently written objects by path, oldest first. */
   readonly #written = new Map<string, string>();
   readonly #lists = new SharedReads<readonly KubernetesObject[]>((key) => {
@@ -94,6 +96,16 @@ export class KubernetesClient {
   /** Address of the API server, for messages. */
   get server(): string {
     return this.#transport.server;
+  }
+
+  /** The server's address and certificate authority. */
+  get facts(): ServerFacts | undefined {
+    return (this.#facts ??= this.#transport.facts?.());
+  }
+
+  /** The value for `clusterUid` that confirms this server without the UID of its cluster. */
+  get serverId(): string | undefined {
+    return this.facts && serverId(this.facts);
   }
 
   /**

@@ -1,23 +1,37 @@
 import { withCode } from "../util/errors";
 import { isUnknown, nonEmpty } from "../util/values";
 import { RejectedError } from "./kubernetes-error";
+import { acceptClusterVariable, isServerId } from "./server-facts";
 import type { KubernetesTarget } from "./target";
 
 /** The API server is not the cluster that the state records. */
 export class OtherClusterError extends RejectedError {
   constructor(
-    server: string,
-    /** UID of `kube-system` on that server. */
+    /** The value for `clusterUid` that confirms that server. */
     readonly found: string,
-    recorded: string,
+    message: string,
   ) {
-    super(
-      "ClusterChanged",
-      `The API server ${server} belongs to another cluster than the stack's objects. Its namespace kube-system ` +
-        `has the UID ${found}, but ${recorded} is recorded. ` +
-        moveAdvice(found),
-    );
+    super("ClusterChanged", message);
   }
+}
+
+/** @param found UID of `kube-system` on the server. */
+export function otherUidError(server: string, found: string, recorded: string): OtherClusterError {
+  return new OtherClusterError(
+    found,
+    `The API server ${server} belongs to another cluster than the stack's objects. Its namespace kube-system ` +
+      `has the UID ${found}, but ${recorded} is recorded. ${moveAdvice(found)}`,
+  );
+}
+
+/** Where a value for `clusterUid` belongs. It ends in a space unless it is empty. */
+function confirmationNote(clusterUid: string | undefined): string {
+  if (clusterUid === undefined) return "";
+  const note =
+    "That clusterUid is for this stack only, so read it from the stack's configuration if other stacks run the program. ";
+  return isServerId(clusterUid)
+    ? `${note}For \`pulumi destroy\` or a removal, set ${acceptClusterVariable}=${clusterUid} instead. `
+    : note;
 }
 
 /** After a failed update has replaced a provider, Pulumi takes the provider's remaining resources as unchanged. */
@@ -47,7 +61,7 @@ export function moveAdvice(clusterUid?: string): string {
     "install(), or correct the context. If you removed or reordered clusters in the program, keep their names with " +
     `install({ resourceName }). To move, or if the cluster was rebuilt, check the former cluster's Pods, ${confirm}` +
     `and run \`pulumi up --refresh\`. If that fails on missing objects, repeat it with \`--parallel 1\`. ` +
-    `In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
+    `${confirmationNote(clusterUid)}In direct mode, buckets and keys are kept. ${revokeAdvice} ` +
     `In controller mode, the data stays behind, and a claim needs protectData: false to get a new, empty bucket. ${replacedProviderAdvice}`
   );
 }
@@ -57,8 +71,8 @@ export function secretMoveAdvice(clusterUid?: string): string {
   const confirm = clusterUid === undefined ? "" : `set clusterUid: "${clusterUid}" on the component, `;
   return (
     "Pods in the former cluster may use the key. To stay there, set the component's kubeconfig to that cluster, or correct " +
-    `the context. To move, check the former cluster's Pods, ${confirm}and run \`pulumi up\`. The data and the ` +
-    `credentials are kept. ${revokeAdvice} ${replacedProviderAdvice}`
+    `the context. To move, check the former cluster's Pods, ${confirm}and run \`pulumi up\`. ` +
+    `${confirmationNote(clusterUid)}The data and the credentials are kept. ${revokeAdvice} ${replacedProviderAdvice}`
   );
 }
 
@@ -95,7 +109,8 @@ export function isMoved(
   news: { readonly kubernetes?: KubernetesTarget | null | undefined },
 ): boolean {
   const before = olds.kubernetes?.clusterUid ?? null;
-  return before !== null && before !== news.kubernetes?.clusterUid;
+  const now = news.kubernetes?.clusterUid;
+  return before !== now && (before !== null || isServerId(now));
 }
 
 /**

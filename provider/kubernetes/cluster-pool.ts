@@ -1,10 +1,11 @@
+import { AsyncLocalStorage } from "node:async_hooks";
 import type { dynamic } from "@pulumi/pulumi";
 import { CosiError } from "../util/errors";
 import { environmentTexts } from "../util/errors/environment-texts";
 import type { Logger } from "../util/logger";
 import { canonical, nonEmpty } from "../util/values";
 import { KubernetesClient } from "./client";
-import { ClusterMoves, OtherClusterError } from "./cluster-move";
+import { ClusterMoves, otherUidError } from "./cluster-move";
 import {
   isMissingFile,
   readKubeconfig,
@@ -12,6 +13,7 @@ import {
   type KubeconfigOrigin,
   type ResolvedTarget,
 } from "./kubeconfig";
+import { comparableUid } from "./server-facts";
 import type { KubernetesTarget } from "./target";
 import { openTransport } from "./transport";
 
@@ -23,11 +25,15 @@ export interface StackConfig {
   readonly deleteUnreachable?: string | undefined;
 }
 
+/** Gets each connection of an operation, with its target after any confirmed move. */
+type ConnectionCheck = (client: KubernetesClient, target: KubernetesTarget) => Promise<void>;
+
 /** Resolves targets to API clients, one per kubeconfig and context. */
 export class ClusterPool {
   readonly moves = new ClusterMoves();
   readonly #clients = new Map<string, Promise<KubernetesClient>>();
   readonly #unreachable = new Set<string>();
+  readonly #operation = new AsyncLocalStorage<{ own: KubernetesTarget; check: ConnectionCheck }>();
   #config: StackConfig = {};
   /** Set by {@link allowLocalKubeconfig}. */
   #recordedTargets: readonly KubernetesTarget[] | undefined;
@@ -72,29 +78,37 @@ export class ClusterPool {
     this.#recordedTargets = recorded;
   }
 
+  /** Runs an operation of a resource. Whenever it connects with the settings of `own`, `check` must pass too. */
+  checking<Result>(own: KubernetesTarget, check: ConnectionCheck, operation: () => Result): Result {
+    return this.#operation.run({ own, check }, operation);
+  }
+
   /**
    * @param expectedUid The recorded cluster, if the caller compares it itself and therefore leaves it out of the target.
    * @throws OtherClusterError if the server is not the cluster that the target records.
    */
   async connect(recordedTarget: KubernetesTarget, expectedUid?: string | null): Promise<KubernetesClient> {
     const target = this.moves.follow(recordedTarget);
-    const recorded = target.clusterUid ?? null;
+    const recorded = comparableUid(target.clusterUid);
     const resolved = this.resolve(target);
     const file = nonEmpty(target.kubeconfig);
     if (this.#recordedTargets !== undefined && file !== undefined && (await isMissingFile(file))) {
       const same = this.#recordedTargets.find(
         ({ kubeconfig, context }) => kubeconfig === file && nonEmpty(context) === resolved.context,
       );
-      const uid = nonEmpty(recorded ?? expectedUid ?? same?.clusterUid);
-      if (uid !== undefined) return this.#connectLocally(file, resolved.context, uid);
+      const uid = comparableUid(recorded ?? expectedUid ?? same?.clusterUid);
+      if (uid !== null) return this.#connectLocally(file, resolved.context, uid);
     }
     const client = await this.#open(
       resolved,
       target.kubeconfig === resolved.kubeconfig ? "program" : "stack",
     );
     if (recorded !== null && client.clusterUid !== null && recorded !== client.clusterUid) {
-      throw new OtherClusterError(client.server, client.clusterUid, recorded);
+      throw otherUidError(client.server, client.clusterUid, recorded);
     }
+    const operation = this.#operation.getStore();
+    if (operation !== undefined && keyOf(this.resolve(operation.own)) === keyOf(this.resolve(recordedTarget)))
+      await operation.check(client, target);
     return client;
   }
 

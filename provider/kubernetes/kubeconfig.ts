@@ -88,9 +88,13 @@ export function resolveTarget(target: KubernetesTarget, stack: Partial<ResolvedT
   };
 }
 
-/** Identifies an API server. One address can lead to several servers, depending on the proxy and the TLS name. */
+/** The {@link addressOf} a kubeconfig that is not loaded yet. */
 export async function serverOf(kubeconfig: string | undefined, context: string | undefined): Promise<string> {
-  const { server, cluster } = await readKubeconfig(kubeconfig, context);
+  return addressOf(await readKubeconfig(kubeconfig, context));
+}
+
+/** Identifies an API server. One address can lead to several servers, depending on the proxy and the TLS name. */
+export function addressOf({ server, cluster }: Kubeconfig): string {
   // The URL of a proxy may contain a password.
   const route = [textOf(cluster, "proxy-url")?.replace(/.*@/, ""), textOf(cluster, "tls-server-name")];
   return [server, ...route].filter((part) => part !== undefined).join(" through ");

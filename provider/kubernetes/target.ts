@@ -27,7 +27,7 @@ export interface KubernetesTarget {
    * @default the stack's `kubernetes:context` if the kubeconfig is the stack's too, else the current context
    */
   context?: string | null | undefined;
-  /** Recorded UID of the `kube-system` namespace. A cluster with another UID is rejected. */
+  /** Recorded UID of the `kube-system` namespace, or a confirmed `serverId`. A cluster with another UID is rejected. */
   clusterUid?: string | null | undefined;
   /** The stack's random id, written to the `pulumi-cosi/stack-id` annotation. */
   stackId?: string | null | undefined;

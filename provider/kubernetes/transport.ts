@@ -17,6 +17,7 @@ import {
 } from "./kubernetes-error";
 import { openExecStream, type ExecStream } from "./exec-stream";
 import { isKubeconfigText, readKubeconfig, type KubeconfigOrigin } from "./kubeconfig";
+import { serverFactsOf, type ServerFacts } from "./server-facts";
 import type { Logger } from "../util/logger";
 import { isTlsError } from "../util/tls-trust";
 
@@ -51,6 +52,8 @@ const timedOut = "TimeoutError";
 export interface Transport {
   /** Address of the API server, for messages. */
   readonly server: string;
+  /** Reads the certificate authority, so call it after the first request, which reports an unreadable one. */
+  readonly facts?: () => ServerFacts;
   /**
    * Retries 429, 502, 503 and 504 until the timeout, with backoff or as `Retry-After` asks. Connection errors
    * and 500 get five attempts, and 401 one more if the credentials have changed. Callers must expect a retried
@@ -78,7 +81,8 @@ export async function openTransport(
     text: `${source}, context ${JSON.stringify(config.context)}`,
     isRecorded: kubeconfig !== undefined && isKubeconfigText(kubeconfig),
   };
-  return new HttpTransport(log, server, origin, new ApiConnections(log, config, credentialsMs), requestMs);
+  const connections = new ApiConnections(log, config, credentialsMs);
+  return new HttpTransport(log, server, () => serverFactsOf(config), origin, connections, requestMs);
 }
 
 class HttpTransport implements Transport {
@@ -90,6 +94,7 @@ class HttpTransport implements Transport {
   constructor(
     private readonly log: Logger,
     server: string,
+    readonly facts: () => ServerFacts,
     origin: ConnectionOrigin,
     connections: ApiConnections,
     requestMs: number,

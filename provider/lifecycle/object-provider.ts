@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { keepUid } from "../kubernetes/identity";
+import type { KubernetesKind } from "../kubernetes/object";
 import { requireRecorded, refreshed } from "../kubernetes/recorded";
 import { type KubernetesTarget, keepTarget } from "../kubernetes/target";
 import { CheckFailures } from "../pulumi/check-failures";
@@ -64,12 +65,13 @@ export function objectProviderWithSteps<Inputs extends ObjectInputs, Outputs ext
   ctx: RunContext,
   resource: ObjectResource<Inputs, Outputs, [History<Inputs, Outputs>], [DeleteStep<Inputs, Outputs>]> & {
     readonly identify: (properties: Inputs | Outputs) => Identity;
+    readonly objectKind?: KubernetesKind;
   },
 ): CompleteProvider<Inputs, Outputs> {
   const operations: Operations<Inputs, Outputs> = operationsOf(resource);
   return hosted(ctx, {
     ...withSteps(ctx, resource.identify, operations),
-    ...select(resource, ["emptyData"]),
+    ...select(resource, ["emptyData", "objectKind"]),
   });
 }
 

@@ -2,10 +2,13 @@ import type * as pulumi from "@pulumi/pulumi";
 import { unusedAliasesInput } from "../util/alias-option";
 import { exitWithEngine, engineAddress, hostEngineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";
+import { stringAt } from "../kubernetes/fields";
+import type { KubernetesKind } from "../kubernetes/object";
 import type { Aliased } from "./aliased";
 import { rejectMissingAlias } from "./reverted-rename";
 import { rejectSourceChange } from "./app-source";
 import { checkClusterConflict } from "./cluster-conflict";
+import { withClusterRecord } from "./cluster-record";
 import { withProperties } from "./failed";
 import { hasHidden, providerFileOf } from "./internal-properties";
 import { recordUnusedAliases } from "./late-alias";
@@ -13,7 +16,7 @@ import { checkData } from "./left-data";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
 import { raiseProgramStop } from "./program-stop";
 import { withReplaceWithAdvice } from "./replace-with-advice";
-import { guardNamespace } from "./replaced-provider";
+import { guardNamespace, providerIdInput } from "./replaced-provider";
 import { requireKnownFormat, withStoredFormat } from "./state-format";
 import { checkedInputs, encodeInputs, encodeOutputs, decodeState } from "./state-properties";
 import { plainProperties, readRecord, sameValue, withoutNulls } from "../util/values";
@@ -32,6 +35,8 @@ export type CompleteProvider<Inputs, Outputs> = Required<
   Pick<ResourceProvider<Inputs, Outputs>, "configure"> & {
     /** For a resource with data: what its create would provide, unless it adopts existing data. */
     emptyData?(checked: Inputs): EmptyData | undefined;
+    /** For a resource that stores the namespace, the name and the UID of an object: its kind. */
+    readonly objectKind?: KubernetesKind;
   };
 
 /**
@@ -46,7 +51,7 @@ export function hosted<Inputs extends object, Outputs extends object>(
   provider: CompleteProvider<Inputs, Outputs>,
   preservedInputs?: readonly string[],
 ): CompleteProvider<Inputs, Outputs> {
-  const own = inThisProcess(ctx, withUnreachableCluster(ctx, provider));
+  const own = inThisProcess(ctx, withUnreachableCluster(ctx, withClusterRecord(ctx, provider)));
   const engine = hostEngineAddress();
   if (engine === undefined) return own;
   return showingChanges(inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own), preservedInputs);
@@ -115,7 +120,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
           await rejectMissingAlias(ctx, aliased);
         }
         checkClusterConflict(ctx, before, checked);
-        await guardNamespace(ctx, before, checked);
+        const providerId = await guardNamespace(ctx, before, checked, stringAt(olds, providerIdInput));
         await rejectSourceChange(ctx, before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);
@@ -126,6 +131,7 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
             ? await checkData(ctx, outline, provider.emptyData?.({ ...checked, ...inputs }), notes)
             : {};
         const stored = {
+          ...providerId,
           ...recordUnusedAliases(ctx, aliased, before),
           ...(Object.keys(moves).length > 0 && { [moveNotesInput]: moves }),
         };
@@ -169,7 +175,8 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
 /** Hides the inputs that this file adds from the provider, so that they cause no diff. */
 function readInputs<Inputs extends object>(inputs: Inputs): Inputs {
   const decoded = decodeState(inputs);
-  for (const input of [unusedAliasesInput, moveNotesInput]) Reflect.deleteProperty(decoded, input);
+  for (const input of [unusedAliasesInput, moveNotesInput, providerIdInput])
+    Reflect.deleteProperty(decoded, input);
   return decoded;
 }
 

@@ -6,6 +6,7 @@ import { readRecord, readString } from "../util/values";
  */
 const internal: ReadonlySet<string> = new Set([
   "aliased",
+  "apiServer",
   "conflictingDeployment",
   "conflictingSidecar",
   "copied",

@@ -5,21 +5,22 @@ import { hasNewIdentifier, secretMoveAdvice } from "../kubernetes/cluster-move";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { requireNamespace } from "../kubernetes/missing-namespace";
 import { describe, secretKind } from "../kubernetes/object";
+import { comparableUid, isServerId, type ServerFacts } from "../kubernetes/server-facts";
 import { settingsOf, type KubernetesTarget, type SecretTarget } from "../kubernetes/target";
+import {
+  compareCluster,
+  groupsOf,
+  isConfirmed,
+  otherServerError,
+  unconfirmedServerError,
+} from "../pulumi/cluster-proof";
 import type { WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { DriverResource } from "../run/resource-id";
 import type { StoredSecret } from "../run/stack-state";
 import type { History } from "../run/steps";
-import { withCode } from "../util/errors";
+import { CosiError, withCode } from "../util/errors";
 import { belowStack, splitUrn } from "../util/type-token";
-
-/**
- * The cluster in which a Secret belongs. `like` is another component's Secret from which that was inferred. A string is
- * the reason why the cluster is unknown. `undefined` means that the state gives no expectation, so any cluster is
- * accepted.
- */
-type ExpectedCluster = { readonly clusterUid: string; readonly like?: StoredSecret } | string | undefined;
 
 /**
  * The cluster of an app component's Secret. This run knows it only if it has checked the component's bucket or access,
@@ -43,24 +44,23 @@ export async function requireSecretTarget(ctx: RunContext, history: History<Driv
 
 async function connectToTarget(
   ctx: RunContext,
-  { inputs }: History<DriverResource>,
+  history: History<DriverResource>,
   target: SecretTarget,
 ): Promise<KubernetesClient> {
   const client = await ctx.clusters.connect(target);
-  ctx.state.sampleUrn ??= inputs?.parent;
-  await requireStacksCluster(
-    ctx,
-    client,
-    belowStack(inputs?.parent ?? ""),
-    target,
-    target.confirmedClusterUid,
-  );
+  await requireStacksCluster(ctx, client, componentOf(ctx, history), target, target.confirmedClusterUid);
   return client;
 }
 
+/** Also tells the state which stack to expect. */
+function componentOf(ctx: RunContext, { inputs }: History<DriverResource>): string {
+  ctx.state.sampleUrn ??= inputs?.parent;
+  return belowStack(inputs?.parent ?? "");
+}
+
 /**
- * The update of an access precedes that of its Secret. With new cluster settings, it could look for the Pods of a waiting
- * key in another cluster, find none, and revoke the key.
+ * The update of an access precedes that of its Secret. With new cluster settings, it must not reach another cluster
+ * before the Secret's own check does.
  *
  * @param noted The Secret as the last update of the access knew it.
  */
@@ -72,6 +72,21 @@ export async function requireSameCluster(
   const { __secretTarget: target } = history.options;
   if (target !== undefined && settingsOf(target) !== settingsOf(noted?.kubernetes ?? {}))
     await connectToTarget(ctx, history, target);
+}
+
+/**
+ * Call before an old key may be revoked in an update that need not write the Secret. In another cluster, the revoke
+ * would find none of the key's Pods. If the cluster is unreachable, the decision to revoke handles that.
+ */
+export async function requireClusterOfPods(ctx: RunContext, history: History<DriverResource>): Promise<void> {
+  const { __secretTarget: target } = history.options;
+  if (target === undefined) return;
+  try {
+    const client = await ctx.clusters.connect(target);
+    await checkCluster(ctx, client, componentOf(ctx, history), target, target.confirmedClusterUid);
+  } catch (error) {
+    if (!(error instanceof CosiError) || error.errorCode === "ClusterChanged") throw error;
+  }
 }
 
 /**
@@ -89,51 +104,85 @@ export async function requireStacksCluster(
   target: KubernetesTarget,
   confirmed?: string | null,
 ): Promise<void> {
-  const [, name] = splitUrn(component);
-  const expected: ExpectedCluster =
-    typeof confirmed === "string"
-      ? { clusterUid: confirmed }
-      : await clusterInState(ctx, client, component, target);
-  if (expected === undefined) return;
-  if (typeof expected === "string" || client.clusterUid === null) {
-    const reason = typeof expected === "string" ? expected : "its namespace kube-system may not be read";
-    const text = `Its key is written to ${client.server} without a check that this is the stack's cluster, because ${reason}.`;
-    ctx.log.warn("Secret", name, withCode("ClusterChanged", text), text);
-  } else if (expected.clusterUid !== client.clusterUid) {
-    const like = expected.like === undefined ? "" : `, like ${describe(secretKind, expected.like)},`;
-    throw otherClusterError(`The Secret of ${name}${like}`, client, expected.clusterUid);
-  }
+  const reason = await checkCluster(ctx, client, component, target, confirmed);
+  if (reason === undefined) return;
+  const text = `Its key is written to ${client.server} without a check that this is the stack's cluster, because ${reason}.`;
+  ctx.log.warn("Secret", splitUrn(component)[1], withCode("ClusterChanged", text), text);
 }
 
-async function clusterInState(
+/** Like {@link requireStacksCluster}, but returns the reason why the cluster is unknown. */
+async function checkCluster(
   ctx: RunContext,
   client: KubernetesClient,
   component: string,
   target: KubernetesTarget,
-): Promise<ExpectedCluster> {
+  confirmed?: string | null,
+): Promise<string | undefined> {
+  const subject = `The Secret of ${splitUrn(component)[1]}`;
+  const confirmedUid = comparableUid(confirmed);
+  if (confirmedUid !== null && client.clusterUid !== null) {
+    if (confirmedUid !== client.clusterUid) throw otherClusterError(subject, client, confirmedUid);
+    return undefined;
+  }
+  if (confirmed === client.serverId && isServerId(confirmed)) return undefined;
   const all = (await ctx.state.read())?.secrets();
+  if (isServerId(confirmed) && !all?.some(({ clusterUid }) => clusterUid === confirmed))
+    throw unconfirmedServerError(client, String(confirmed));
   if (all === undefined) return ctx.state.failure;
+
   // A changed `clusterIdentifier` says that the user is moving to another cluster on purpose. Secrets that were written
   // under the old identifier therefore do not show where this one belongs.
   const staying = all.filter((secret) =>
     secret.target === undefined ? !target.clusterIdentifier : !hasNewIdentifier(secret.target, target),
   );
   const own = staying.find((secret) => ctx.state.isOfComponent(secret, component));
-  if (own !== undefined) return own.clusterUid === null ? undefined : { clusterUid: own.clusterUid };
-  const others = staying.filter((secret) => secret.settings === settingsOf(target));
-  const [like] = others.filter(({ clusterUid }) => clusterUid !== null);
-  if (others.length === 0) {
+  const models = own ? [own] : staying.filter((secret) => secret.settings === settingsOf(target));
+  if (models.length === 0) {
     const mayDisagree = (secret: StoredSecret) =>
       secret.settings === undefined &&
       (secret.clusterUid === null || secret.clusterUid !== client.clusterUid);
-    return typeof target.kubeconfig === "string" && staying.some(mayDisagree)
-      ? "the state has only the encrypted kubeconfig of older Secrets. `pulumi refresh` makes it comparable"
-      : undefined;
+    if (typeof target.kubeconfig === "string" && staying.some(mayDisagree))
+      return "the state has only the encrypted kubeconfig of older Secrets. `pulumi refresh` makes it comparable";
+    return confirmedUid === null ? undefined : unreadable;
   }
-  if (!like?.clusterUid) return "no Secret has recorded its cluster";
-  return others.every(({ clusterUid }) => (clusterUid ?? like.clusterUid) === like.clusterUid)
-    ? { clusterUid: like.clusterUid, like }
-    : "the Secrets with these cluster settings are in several clusters";
+  return checkModels(ctx, client, models, (like) =>
+    own ? subject : `${subject}, like ${describe(secretKind, like)},`,
+  );
+}
+
+/** @param models The Secrets whose cluster the client must have reached. */
+async function checkModels(
+  ctx: RunContext,
+  client: KubernetesClient,
+  models: readonly StoredSecret[],
+  subject: (like: StoredSecret) => string,
+): Promise<string | undefined> {
+  const withUid = models.filter(({ clusterUid }) => comparableUid(clusterUid) !== null);
+  const [like] = withUid;
+  if (!like?.clusterUid || client.clusterUid === null) return checkServer(ctx, client, models);
+  if (withUid.some(({ clusterUid }) => clusterUid !== like.clusterUid))
+    return "the Secrets with these cluster settings are in several clusters";
+  if (like.clusterUid === client.clusterUid) return undefined;
+  throw otherClusterError(subject(like), client, like.clusterUid);
+}
+
+const unreadable = "its namespace kube-system may not be read";
+
+/** Without two UIDs to compare, the client must have reached the cluster of one of these Secrets. */
+async function checkServer(
+  ctx: RunContext,
+  client: KubernetesClient,
+  secrets: readonly StoredSecret[],
+): Promise<string | undefined> {
+  if (isConfirmed(client, undefined)) return undefined;
+  let last: ServerFacts | undefined;
+  for (const secret of new Map(secrets.map((one) => [groupsOf(one).join(), one])).values()) {
+    const finding = await compareCluster(ctx, client, secret);
+    if (finding === "same") return undefined;
+    if (finding !== "unknown") last ??= finding;
+  }
+  if (last !== undefined) throw otherServerError(client, last, secretMoveAdvice);
+  return client.clusterUid === null ? unreadable : "no Secret has recorded its cluster";
 }
 
 export function otherClusterError(

@@ -3,13 +3,19 @@
 import { execFile } from "node:child_process";
 import { promisify } from "node:util";
 import { decideDeletion, mayLoseData, storedFacts } from "../deletion/decision";
+import { clusterEntryOf, type ClusterEntry } from "../kubernetes/cluster-entry";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
-import { pathOf, type ObjectReference } from "../kubernetes/object";
-import { storedCluster, type StoredCluster } from "../kubernetes/target";
+import { pathOf, secretKind, type KubernetesKind, type ObjectReference } from "../kubernetes/object";
 import { decodeState } from "../pulumi/state-properties";
 import { engineAddress } from "../util/host-process";
 import { findRunningCli } from "../util/running-cli";
-import { belowStack, childUrn, isOwnComponentUrn, isOwnDynamicType } from "../util/type-token";
+import {
+  belowStack,
+  childUrn,
+  isOwnComponentUrn,
+  isOwnDynamicType,
+  isSameKubernetesProvider,
+} from "../util/type-token";
 import { isRecord, readRecord } from "../util/values";
 import { DataGraph } from "./stored-data";
 
@@ -39,6 +45,7 @@ export class StackState {
   #resources: Promise<unknown[] | undefined> | undefined;
   #parsed: readonly [unknown[], ExportedState] | undefined;
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
+  readonly #later = new Map<string, Promise<ExportedState | undefined>>();
   #skippingOption: Promise<string | undefined> | undefined;
 
   /**
@@ -63,6 +70,19 @@ export class StackState {
   async readUnconfirmed(): Promise<ExportedState | undefined> {
     if (!this.exists || (this.name ?? this.sampleUrn) !== undefined) return this.read();
     return this.#parse(await (this.#unconfirmed ??= this.#export().catch(() => undefined)));
+  }
+
+  /** Exports the state anew, once for each key. With checkpoints, it then has the steps that this run has finished. */
+  readAgain(key: string): Promise<ExportedState | undefined> {
+    if (!this.exists) return this.read();
+    const state =
+      this.#later.get(key) ??
+      this.#exportConfirmed().then(
+        (resources) => resources && new ExportedState(resources),
+        () => undefined,
+      );
+    this.#later.set(key, state);
+    return state;
   }
 
   /** The unparsed entries behind {@link read}, with encrypted secrets. It is public only so that tests can replace it. */
@@ -165,7 +185,7 @@ export interface StoredResource {
 }
 
 /** A Secret that this package has written. */
-export interface StoredSecret extends ObjectReference, StoredCluster {
+export interface StoredSecret extends ObjectReference, ClusterEntry {
   readonly namespace: string;
   /** The URN of its component, below the stack. */
   readonly component: string;
@@ -184,7 +204,7 @@ export interface SecretSurroundings {
 }
 
 /** An entry of a Kubernetes provider that manages a namespace. A replaced provider has several entries. */
-export interface NamespaceProvider extends Pick<Entry, "id" | "inputs"> {
+export interface NamespaceProvider extends Pick<Entry, "urn" | "id" | "inputs"> {
   /** Its entry of the namespace is already replaced. */
   readonly awaitsDelete: boolean;
 }
@@ -196,6 +216,7 @@ export class ExportedState {
   readonly #entries: readonly Entry[];
   #data: DataGraph | undefined;
   #dataByResource: ReadonlyMap<string, readonly Entry[]> | undefined;
+  #clusterEntries: readonly ClusterEntry[] | undefined;
 
   constructor(resources: readonly unknown[]) {
     this.#entries = resources.map(parseEntry);
@@ -412,9 +433,17 @@ export class ExportedState {
           name: stringAt(outputs, "name") ?? "",
           component: belowStack(parent),
           isDefaultName: outputs["isDefaultName"] === true,
-          ...storedCluster(outputs),
+          ...clusterEntryOf(outputs, secretKind),
         };
       });
+  }
+
+  /** What this package's resources show about their clusters, without replaced entries. */
+  clusterEntries(): readonly ClusterEntry[] {
+    const current = this.#entries.filter(({ isPendingDelete }) => !isPendingDelete);
+    return (this.#clusterEntries ??= [...Map.groupBy(current, ({ parent }) => parent).values()].flatMap(
+      clusterEntriesOf,
+    ));
   }
 
   /** True if this package has written a Secret as a child of the resource with this complete URN. */
@@ -455,11 +484,11 @@ export class ExportedState {
 
   /** The entries of the Kubernetes provider with this URN whose replacement would delete the namespace. */
   providersOfNamespace(urn: string, namespace: string): NamespaceProvider[] {
-    const providers = this.#entries.filter((entry) => entry.urn === urn);
+    const providers = this.#entries.filter((entry) => isSameKubernetesProvider(entry.urn, urn));
     return this.#deletersOf("kubernetes:core/v1:Namespace", namespace).flatMap((entry) =>
       providers
-        .filter(({ id }) => entry.provider === `${urn}::${String(id)}`)
-        .map(({ id, inputs }) => ({ id, inputs, awaitsDelete: entry.isPendingDelete })),
+        .filter((provider) => entry.provider === `${provider.urn}::${String(provider.id)}`)
+        .map(({ urn: own, id, inputs }) => ({ urn: own, id, inputs, awaitsDelete: entry.isPendingDelete })),
     );
   }
 
@@ -494,6 +523,26 @@ function parseEntry(resource: unknown): Entry {
     inputs: readRecord(entry["inputs"]),
     outputs: readRecord(entry["outputs"]),
   };
+}
+
+/** `@pulumi/kubernetes` writes the object of a NameGuard, so the guard's siblings have the object's UID. */
+function clusterEntriesOf(siblings: readonly Entry[]): ClusterEntry[] {
+  const decoded = siblings.map((entry) => ({ ...entry, outputs: decodeState(entry.outputs) }));
+  return decoded
+    .filter(({ type }) => isOwnDynamicType(type))
+    .map((entry) => {
+      const { outputs } = entry;
+      if (!entry.type.endsWith(":NameGuard"))
+        return clusterEntryOf(outputs, isOwnSecret(entry) ? secretKind : undefined);
+      const uids = decoded.flatMap((sibling) => uidsIn(sibling.outputs));
+      return clusterEntryOf(outputs, outputs["kind"] as KubernetesKind | undefined, uids);
+    });
+}
+
+/** The UIDs in an object's metadata, and in the references to it. */
+function uidsIn(value: unknown): string[] {
+  if (!isRecord(value)) return [];
+  return [stringAt(value, "uid") ?? [], ...Object.values(value).map(uidsIn)].flat();
 }
 
 function accountNameOf({ id, outputs }: Entry): string | null {

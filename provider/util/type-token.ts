@@ -74,3 +74,13 @@ export function describeUrn(urn: string): string {
   const [type, name] = splitUrn(belowStack(urn));
   return `${type.slice(type.lastIndexOf(":") + 1)} ${name}`;
 }
+
+/** True for the URN of a default provider of `@pulumi/kubernetes`. Its name has the plugin's version. */
+export function isDefaultKubernetesProvider(urn: unknown): boolean {
+  return /::pulumi:providers:kubernetes::default(_\d[^:]*)?$/.test(String(urn));
+}
+
+/** True if both URNs name one Kubernetes provider, or the default one in two versions. */
+export function isSameKubernetesProvider(one: unknown, other: unknown): boolean {
+  return one === other || [one, other].every(isDefaultKubernetesProvider);
+}

@@ -48,6 +48,7 @@ export const targets: readonly Target[] = [
   guard("provider/resources/bucket/removing/skipped-users.ts"),
   guard("provider/resources/bucket/settings/resent-parameters.ts"),
   guard("provider/pulumi/replaced-provider.ts"),
+  guard("provider/pulumi/cluster-proof.ts"),
   guard("cli/repair-provider/repair.ts"),
   guard("provider/contracts/extension/expiry-rules.ts"),
   guard("provider/contracts/extension/policy-document.ts"),

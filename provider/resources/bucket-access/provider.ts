@@ -14,7 +14,7 @@ import { announceToSecret, announceWrittenKey, requireRightsToRestart } from "..
 import { checkS3Request } from "../driver/s3-requests";
 import { requireRestorableSecret } from "../restored-secret";
 import { loginToReplace, notingLogin } from "../same-key";
-import { requireSameCluster, requireSecretTarget } from "../secret-target";
+import { requireClusterOfPods, requireSameCluster, requireSecretTarget } from "../secret-target";
 import { keepSecretName } from "../restored-secret";
 import { checkPlannedAddress, noteAddress } from "./credentials/loopback-address";
 import { classInputs, warnOfClassDrift } from "./planning/class-drift";
@@ -74,6 +74,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
     update: (_id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireSameCluster(ctx, history, notesIn(olds)?.secrets[0]);
+        if (olds.retiredAccounts?.length) await requireClusterOfPods(ctx, history);
         await requireRightsToRestart(ctx, ctx.accesses.at(history));
         const result = await notingLogin(notesIn(olds)?.replacedLogin, () =>
           store.write(olds, news, history.options, () =>
@@ -93,6 +94,7 @@ export function accessOperations(ctx: RunContext, target: "cosi.Bucket" | "cosi.
 
     async delete(_id, olds, step) {
       noteAddress(ctx, olds);
+      await requireClusterOfPods(ctx, step.history);
       const record = ctx.accesses.at(step.history);
       await deletingEntry(ctx, { entry: accountOf(ctx, olds), step, record }, async () => {
         await requireRightsToRestart(ctx, record);

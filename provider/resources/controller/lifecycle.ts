@@ -125,7 +125,11 @@ export function controlledProvider(
       });
     },
   });
-  return hosted(ctx, { ...operations, emptyData: (inputs) => emptyDataOf(model, inputs) });
+  return hosted(ctx, {
+    ...operations,
+    objectKind: model.kind,
+    emptyData: (inputs) => emptyDataOf(model, inputs),
+  });
 }
 
 class Lifecycle {

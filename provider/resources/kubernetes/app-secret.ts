@@ -3,6 +3,7 @@
 import { rememberCredentials } from "../../contracts/credentials/masking";
 import { reportingOldKeys } from "../../keys/failed-rotation";
 import { isAdopted } from "../../kubernetes/adoption";
+import type { KubernetesClient } from "../../kubernetes/client";
 import {
   hasNewIdentifier,
   hasNewSource,
@@ -22,6 +23,7 @@ import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { keepPriorData, type PriorData } from "../../kubernetes/prior-data";
 import { diffResult } from "../../kubernetes/recorded";
+import { comparableUid, isAcceptedServer } from "../../kubernetes/server-facts";
 import { settingsOf, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
 import { writeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import { objectProviderWithSteps, partialFailure } from "../../lifecycle/object-provider";
@@ -81,7 +83,7 @@ export interface AppSecretInputs
   clusterUid?: string | null;
 }
 
-/** `clusterUid` is the cluster that has the Secret, or `null` if the user may not read its UID. */
+/** `clusterUid` is the cluster that has the Secret. If the user may not read its UID, it is `null` or a confirmed `serverId`. */
 export type AppSecretOutputs = AppSecretInputs &
   DataObjectRecord & {
     adopted?: boolean;
@@ -113,7 +115,8 @@ export function createProvider(ctx: RunContext) {
    * Connects to the Secret's cluster. If that is not the cluster with the UID `expected`, also returns an error, which
    * the caller throws or prints as a warning.
    */
-  async function connect(secret: AppSecretInputs, expected: string | null = null) {
+  async function connect(secret: AppSecretInputs, clusterUid?: string | null) {
+    const expected = comparableUid(clusterUid);
     const target = secret.kubernetes ?? {};
     const client = await ctx.clusters.connect(target);
     // With a class as the source, the target comes from the stack's CRD resource and already has a cluster UID. That
@@ -156,7 +159,7 @@ export function createProvider(ctx: RunContext) {
     const written = {
       ...inputs,
       ...keyAnnotationRecord(content, olds),
-      clusterUid: client.clusterUid ?? expected,
+      clusterUid: clusterUidOf(inputs, client) ?? expected,
       __exclusive: inputs.adoptSecret !== true,
     };
     let live: KubernetesObject | undefined;
@@ -198,6 +201,7 @@ export function createProvider(ctx: RunContext) {
 
   return objectProviderWithSteps<AppSecretInputs, AppSecretOutputs>(ctx, {
     type: "Secret",
+    objectKind: secretKind,
     identify: (secret) => identifyChild("app Secret", secret),
     inputKeys,
 
@@ -318,6 +322,11 @@ function formerSecretsOf(
   const paths = new Set(stored.__formerSecrets?.split(","));
   if (pathOf(stored) !== pathOf(next)) paths.add(pathOf(stored));
   return paths.size === 0 ? {} : { __formerSecrets: [...paths].join() };
+}
+
+/** The cluster of a write, if it is known. A Secret that the environment has let move must not keep its former UID. */
+function clusterUidOf(inputs: AppSecretInputs, { clusterUid, serverId = "" }: KubernetesClient) {
+  return inputs.clusterUid ?? clusterUid ?? (isAcceptedServer(serverId) ? serverId : undefined);
 }
 
 function recordOf(live: KubernetesObject | undefined): Pick<AppSecretOutputs, "uid" | "adopted"> {

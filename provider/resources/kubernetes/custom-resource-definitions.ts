@@ -15,6 +15,7 @@ import {
 } from "../../kubernetes/object";
 import { hasOwnerAnnotation, ownerAnnotation, stackIdProblem, uuidPattern } from "../../kubernetes/ownership";
 import { requireRecorded } from "../../kubernetes/recorded";
+import { isAcceptedServer, isServerId } from "../../kubernetes/server-facts";
 import type { InstalledState } from "../../kubernetes/stack-identity";
 import { movedServerProblem, stackServer, type StackServer } from "../../kubernetes/stack-server";
 import { keepTarget, targetOutput, type KubernetesTarget } from "../../kubernetes/target";
@@ -65,7 +66,8 @@ export function createProvider(ctx: RunContext) {
       if (
         otherClusterUid !== undefined &&
         news.clusterUid !== otherClusterUid &&
-        !isUnknown(news.clusterUid)
+        !isUnknown(news.clusterUid) &&
+        !isAcceptedServer(otherClusterUid)
       ) {
         failures.add(
           "clusterUid:",
@@ -141,7 +143,7 @@ export function createProvider(ctx: RunContext) {
 
     async delete(_id, props) {
       if (props.removeCrds !== true || props.created.length === 0) return;
-      const client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
+      const client = await ctx.clusters.connect(targetOf(props));
       await uninstall(ctx, client, props);
     },
   });
@@ -150,8 +152,8 @@ export function createProvider(ctx: RunContext) {
 export const provider = createProvider(processContext);
 
 function clusterUidProblem(uid: string): string | undefined {
-  if (uuidPattern.test(uid)) return undefined;
-  return `is ${JSON.stringify(uid)}, which is not a UID. Use the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
+  if (uuidPattern.test(uid) || isServerId(uid)) return undefined;
+  return `is ${JSON.stringify(uid)}, which is not a UID. Use the value from the ClusterChanged error, or the output of: kubectl get namespace kube-system -o jsonpath='{.metadata.uid}'`;
 }
 
 function warnOfUncheckedMove(ctx: RunContext, olds: Pick<CrdInputs, "kubernetes">, news: CrdInputs): void {
@@ -159,11 +161,12 @@ function warnOfUncheckedMove(ctx: RunContext, olds: Pick<CrdInputs, "kubernetes"
     ctx.log.warn("API model", news.model, uncheckedMove(moveAdvice()));
 }
 
-function recordMoves(
-  ctx: RunContext,
-  { formerClusterUids = [], kubernetes, clusterUid, stackId }: CrdOutputs,
-): void {
-  ctx.clusters.moves.record(formerClusterUids, { ...kubernetes, clusterUid, stackId });
+function targetOf({ kubernetes, clusterUid, stackId }: CrdOutputs): KubernetesTarget {
+  return { ...kubernetes, clusterUid, stackId };
+}
+
+function recordMoves(ctx: RunContext, outputs: CrdOutputs): void {
+  ctx.clusters.moves.record(outputs.formerClusterUids ?? [], targetOf(outputs));
 }
 
 async function observe(
@@ -172,10 +175,10 @@ async function observe(
 ): Promise<{ drift: string[]; otherClusterUid?: string }> {
   let client: KubernetesClient;
   try {
-    client = await ctx.clusters.connect({ ...props.kubernetes, clusterUid: props.clusterUid });
+    client = await ctx.clusters.connect(targetOf(props));
   } catch (error) {
     if (!(error instanceof OtherClusterError)) throw error;
-    ctx.log.warn("API model", props.model, error.message);
+    ctx.log.warn("API model", props.model, error.message, error.message);
     return { drift: ["the API server belongs to another cluster"], otherClusterUid: error.found };
   }
   const drift: string[] = [];
@@ -202,7 +205,7 @@ async function install(
     (uid): uid is string => uid !== null && uid !== clusterUid,
   );
   const stackId = inputs.givenStackId ?? olds.stackId;
-  const client = await ctx.clusters.connect({ ...inputs.kubernetes, clusterUid });
+  const client = await ctx.clusters.connect({ ...inputs.kubernetes, clusterUid, stackId });
   if (olds.clusterUid !== null && client.clusterUid === null) warnOfUncheckedMove(ctx, olds, inputs);
   if (typeof inputs.conflictingDeployment === "string") {
     await requireNoController(ctx.log, client, inputs.conflictingDeployment);

@@ -115,6 +115,8 @@ export function dataObjectProvider<
   }
 
   return {
+    objectKind: format.kind,
+
     check(olds: Inputs, news: Inputs): Promise<pulumi.dynamic.CheckResult<Inputs>> {
       const failures = new CheckFailures();
       failures.validate("namespace", news.namespace, namespaceProblem);

@@ -213,7 +213,7 @@ interface KubernetesCodes {
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. An empty or missing `kubeconfig` or `context` has the same effect, also in a Driver. Use only a provider, or set `kubeconfig`. For an existing resource this is a warning. */
   AmbiguousCluster: never;
-  /** New settings replace a component's Kubernetes provider, which would delete its namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, run the repair that the error prints before anything else. It is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
+  /** New settings replace a Kubernetes provider, also the default one, which would delete a component's namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, run the repair that the error prints before anything else. It is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
   ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;

@@ -54,6 +54,41 @@ describe("repair-provider", () => {
     );
   });
 
+  describe("of a default provider", () => {
+    const [former, current, unrelated] = ["25", "26", "9"].map(
+      (minor) => `urn::${type}::default_4_${minor}_0`,
+    ) as [string, string, string];
+    const crds = { type: "cosi/kubernetes:CustomResourceDefinitions", urn: "urn:s::p::t::objectstorage" };
+    const stale = { ...crds, inputs: { __stackServer: { digest: "old" }, removeCrds: false } };
+    const state = [
+      provider(current, "new"),
+      object("a", "a", `${current}::new`),
+      provider(former, "old"),
+      object("a", "a", `${former}::old`, pending),
+      object("not-reached", "web", `${former}::old`),
+      provider(unrelated, "other"),
+      stale,
+    ];
+    const repair = (resources: Record<string, unknown>[]) =>
+      JSON.parse(JSON.stringify(withoutReplacement(resources, current))) as unknown[];
+
+    it("moves the resources of its former version, and forgets the former address", () => {
+      assert.deepEqual(repair(state), [
+        ...state.slice(0, 2),
+        object("not-reached", "web", `${current}::new`),
+        provider(unrelated, "other"),
+        { ...crds, inputs: { removeCrds: false } },
+      ]);
+    });
+
+    it("keeps that address if the claims have their own provider", () => {
+      assert.deepEqual(
+        repair([provider(`urn::${type}::objectstorage-upsert`, "own"), ...state]).at(-1),
+        stale,
+      );
+    });
+  });
+
   it("leaves the pending deletions of other providers and resources", () => {
     const others = [
       provider("other", "new"),

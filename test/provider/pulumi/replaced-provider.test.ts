@@ -2,8 +2,10 @@ import assert from "node:assert/strict";
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
 import { unknownOutput } from "../../../provider/pulumi/derive";
-import { guardNamespace, newProviderInput } from "../../../provider/pulumi/replaced-provider";
+import { newProviderInput } from "../../../provider/pulumi/namespace-provider";
+import { guardNamespace } from "../../../provider/pulumi/replaced-provider";
 import { RunContext } from "../../../provider/run/context";
+import { ExportedState } from "../../../provider/run/stack-state";
 import { errorText } from "../../../provider/util/error-text";
 import { unknownValue } from "../../../provider/util/values";
 
@@ -22,10 +24,16 @@ interface Run {
   readonly olds?: object;
   readonly news?: object;
   readonly isUnreadable?: true;
+  /** The provider's ID in the resource's state. @default that of the namespace's provider */
+  readonly storedId?: string | null;
+  /** What the program has learned from its Namespace. */
+  readonly found?: object;
+  /** Further entries that only a second export has. */
+  readonly later?: object[];
 }
 
 /** Registers the provider with mocks, and checks a Secret in its namespace. */
-async function outputOf({ settings = { kubeconfig: "new" }, id = "", ...run }: Run) {
+async function outputOf({ settings = { kubeconfig: "new" }, id = "", storedId = "old", ...run }: Run) {
   const newResource = ({ inputs }: pulumi.runtime.MockResourceArgs) => ({ id, state: inputs as object });
   await pulumi.runtime.setMocks({ newResource, call: () => ({}) }, "shop", "prod", id === "");
   const providers = [new k8s.Provider("cluster", settings)];
@@ -35,7 +43,7 @@ async function outputOf({ settings = { kubeconfig: "new" }, id = "", ...run }: R
   const kubeconfig = typeof settings.kubeconfig === "string" ? settings.kubeconfig : unknownValue;
   const own = { ...secret, kubernetes: { kubeconfig }, ...run.news };
   const news = { ...own };
-  for (const [key, value] of inputs) Reflect.set(news, key, await value);
+  for (const [key, value] of inputs) Reflect.set(news, key, { ...((await value) as object), ...run.found });
 
   const [ctx, lines] = [new RunContext(), [] as string[]];
   ctx.log.redirect((line) => lines.push(line));
@@ -49,14 +57,17 @@ async function outputOf({ settings = { kubeconfig: "new" }, id = "", ...run }: R
     { type: "cosi/kubernetes:Secret", outputs: { ...secret, clusterUid: "east" } },
   ];
   ctx.state.resources = () => Promise.resolve((reads++, run.isUnreadable ? undefined : resources));
-  await guardNamespace(ctx, { ...secret, kubernetes: { kubeconfig: "old" }, ...run.olds }, news).catch(
-    (error: unknown) => lines.push(errorText(error)),
+  const { later } = run;
+  ctx.state.readAgain = () => Promise.resolve(later && new ExportedState([resources[0], ...later]));
+  const olds = { ...secret, kubernetes: { kubeconfig: "old" }, ...run.olds };
+  const stored = await guardNamespace(ctx, olds, news, storedId).catch(
+    (error: unknown) => void lines.push(errorText(error)),
   );
   assert.deepEqual(news, own);
   // Without a URN, the plugin could not confirm that the export is this stack's.
-  if (reads > 0) assert.equal(ctx.state.sampleUrn, urn);
+  if (reads > 0) assert.equal(ctx.state.sampleUrn, Reflect.get(run.found ?? {}, "urn") ?? urn);
   await pulumi.runtime.disconnect();
-  return { output: lines.join("\n"), reads };
+  return { output: lines.join("\n"), reads, id: stored?.__namespaceProviderId };
 }
 
 // integration/kubernetes/replaced-provider.test.ts runs the real engine.
@@ -80,6 +91,21 @@ describe("the namespace of a Kubernetes provider", () => {
     { type: "pulumi:providers:kubernetes", urn, id: "second", inputs: { kubeconfig: "new" } },
     { type: "kubernetes:core/v1:Namespace", id: "shop", provider: `${urn}::second` },
   ];
+
+  const ofVersion = (version: string) => urn.replace(/cluster$/, `default_4_${version}_0`);
+  const namespaceOf = (provider: string, more = {}) => ({ ...successor[1], provider, ...more });
+  const formerDefault = { ...successor[0], urn: ofVersion("25"), id: "first", inputs: { kubeconfig: "old" } };
+  /** The namespace is with the default provider of version 4.25. */
+  const ofDefault = (version: string, namespace: string, run: Run = {}): Run => ({
+    entries: [formerDefault],
+    namespace: { provider: `${ofVersion("25")}::first` },
+    storedId: "first",
+    found: { urn: ofVersion(version), namespace },
+    ...run,
+  });
+  const stopsDefault = /^\[ProviderReplaced\] New settings of the default .* kubernetes:clusterIdentifier/;
+  const repairsDefault =
+    /^\[ProviderReplaced\] The default .*\n.* repair-provider .*\nThen set kubernetes:clusterId/;
 
   const rows: [string, () => Run, RegExp][] = [
     ["a new address", () => ({}), stops],
@@ -137,6 +163,47 @@ describe("the namespace of a Kubernetes provider", () => {
       () => ({ id: "new", stored, settings: identified("west") }),
       passes,
     ],
+    [
+      "a revert without a preview",
+      () => ({ id: "third", settings: reverted, namespace: { delete: true } }),
+      needsRepair,
+    ],
+    [
+      "a revert to the secret kubeconfig from before a repair",
+      () => ({ settings: reverted, stored: encrypted, storedId: "earlier" }),
+      stops,
+    ],
+    ["--replace of the provider in an update", () => ({ id: "new", settings: reverted }), passes],
+    ["--replace with a new token", () => ({ found: { namespace: "kept" } }), passes],
+    [
+      "--replace with a new token, after an early export",
+      () => ({ id: "second", found: { namespace: "applied" }, later: successor }),
+      passes,
+    ],
+    ["an update without checkpoints", () => ({ id: "new", found: { namespace: "applied" } }), needsRepair],
+    [
+      "a new address from the first user who may read the UID",
+      () => ({ olds: { name: "claim" }, news: { kubernetes: { kubeconfig: "new", clusterUid: "east" } } }),
+      stops,
+    ],
+    [
+      "a claim's move that is confirmed without a UID",
+      () => ({ olds: { name: "claim" }, news: ofClaim(`server-${"0".repeat(24)}`, "new") }),
+      passes,
+    ],
+    ["a new address of the default provider", () => ofDefault("25", "new"), stopsDefault],
+    ["a new address and version", () => ofDefault("26", "new"), stopsDefault],
+    ["the preview of a new version", () => ofDefault("26", "kept"), passes],
+    ["the update of a new version", () => ofDefault("26", "applied", { id: "second" }), passes],
+    [
+      "the update of a new address and version, after an early export",
+      () =>
+        ofDefault("26", "applied", {
+          id: "second",
+          later: [formerDefault, namespaceOf(`${ofVersion("25")}::first`, { delete: true })],
+        }),
+      repairsDefault,
+    ],
     ["the preview of a revert", () => ({ settings: reverted, namespace: { delete: true } }), needsRepair],
   ];
   for (const [title, run, expected] of rows) {
@@ -145,33 +212,39 @@ describe("the namespace of a Kubernetes provider", () => {
     });
   }
 
-  it("is described once, and only to a child that writes to a namespace through that provider", async () => {
+  it("is described only to a child that writes to a namespace through a known provider", async () => {
     await pulumi.runtime.setMocks({ newResource: () => ({ id: "a", state: {} }), call: () => ({}) });
     const component = (providers: k8s.Provider[]) =>
       new pulumi.ComponentResource("test:index:App", `app-${providers.length}`, {}, { providers });
     const parent = component([new k8s.Provider("cluster", {})]);
     const props = { kubernetes: {}, namespace: "shop" };
-    const [first, second] = [1, 2].map((): unknown => Object.values(newProviderInput(parent, props))[0]);
-    assert.ok(first instanceof Promise && first === second);
-    assert.deepEqual(
-      [
-        newProviderInput(parent, { kubernetes: {} }),
-        newProviderInput(parent, { namespace: "shop" }),
-        newProviderInput(component([]), props),
-        newProviderInput(undefined, props),
-      ],
-      [{}, {}, {}, {}],
-    );
-    await guardNamespace(new RunContext(), props, props);
+    const described = (...args: Parameters<typeof newProviderInput>): Promise<unknown> =>
+      Promise.resolve(Object.values(newProviderInput(...args))[0]);
+    assert.partialDeepStrictEqual(await described(parent, props), { id: "a" });
+    for (const found of [
+      described(parent, { kubernetes: {} }),
+      described(parent, { namespace: "shop" }),
+      described(component([]), props),
+      described(undefined, props),
+    ])
+      assert.equal(await found, undefined);
+    assert.deepEqual(await guardNamespace(new RunContext(), props, props, "old"), {});
     await pulumi.runtime.disconnect();
   });
 
-  it("costs an unchanged run and a new resource no read of the state", async () => {
+  it("costs an unchanged run, a new token and a new resource no read of the state", async () => {
     const runs: Run[] = [
       { id: "old", settings: reverted },
-      { id: "old", news: { kubernetes: unknownValue } },
-      { olds: { namespace: undefined } },
+      { id: "old" },
+      { id: "old", olds: { namespace: undefined }, storedId: null },
     ];
-    for (const run of runs) assert.deepEqual(await outputOf(run), { output: "", reads: 0 });
+    for (const run of runs) assert.deepEqual(await outputOf(run), { output: "", reads: 0, id: "old" });
+  });
+
+  it("stores a provider's ID only after the state has shown that the namespace stays", async () => {
+    assert.deepEqual(await outputOf({ id: "old", storedId: null }), { output: "", reads: 1, id: "old" });
+    assert.equal((await outputOf({ id: "new", settings: reverted })).id, "new");
+    assert.equal((await outputOf({ id: "new", isUnreadable: true })).id, "old");
+    assert.equal((await outputOf({ id: "new", isUnreadable: true, storedId: null })).id, undefined);
   });
 });

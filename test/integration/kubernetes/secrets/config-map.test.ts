@@ -69,6 +69,7 @@ describe("the ConfigMap of a claim", function () {
     const { outs } = await provider.create({ ...inputs, labels: null, annotations: null, finalizer: null });
     assert.deepEqual(Object.keys(stored(outs)).sort(), [
       "annotations",
+      "apiServer",
       "data",
       "drift",
       "finalizer",

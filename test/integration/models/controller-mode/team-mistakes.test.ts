@@ -12,6 +12,8 @@ import { s3Client } from "../../../../tools/local/stores/clients";
 import { Page } from "../../../support/docs/page";
 import { assertCode } from "../../../support/errors";
 import { emulateKubectl } from "../../../support/faults/kubectl";
+import { cluster } from "../../../support/kubernetes/shared-cluster";
+import { Tunnel } from "../../../support/kubernetes/tunnel";
 import { printedMove } from "../../../support/leave-data";
 import {
   startControllerEnvironment,
@@ -79,6 +81,24 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     await application.write(await team.secret());
     return program;
   }
+
+  it("[DATA-014] keeps its objects and key while the shell points at another cluster, and works through a tunnel", async () => {
+    const program = await deploy("safe");
+    const rotated = { ...program, rotation: { trigger: "1" } };
+    const before = [await team.objects(), await team.secret()];
+    const kubeconfig = (await cluster()).target.kubeconfig ?? "";
+    assertCode(await up("failed", rotated, { kubeconfig }), "ClusterChanged");
+    assertCode(await up("failed", undefined, { kubeconfig }), "ClusterChanged");
+    assertCode(await up("failed", rotated, { kubeconfig, refresh: true }), "ClusterChanged");
+    await up("succeeded", program, { refresh: true });
+    assert.deepEqual([await team.objects(), await team.secret()], before);
+
+    const tunnel = await Tunnel.start();
+    stops.unshift(() => tunnel.stop());
+    await up("succeeded", rotated, { kubeconfig: tunnel.to(team.kubeconfig) });
+    assert.notDeepEqual(await team.secret(), before[1]);
+    await application.write(await team.secret());
+  });
 
   it("deletes nothing for a mistyped namespace or access class, and asks about the namespace first [DATA-015]", async () => {
     const program = await deploy("safe");

@@ -40,7 +40,7 @@ export class Team {
   private constructor(
     private readonly env: ControllerEnvironment,
     private readonly stack: StackExecutor,
-    private readonly kubeconfig: string,
+    readonly kubeconfig: string,
     readonly namespaces: readonly [string, string],
   ) {}
 
@@ -56,14 +56,17 @@ export class Team {
    */
   up(
     program: TeamProgram | undefined,
-    options: Pick<Invocation, "refresh" | "leaveData"> = {},
+    { kubeconfig, ...options }: Pick<Invocation, "refresh" | "leaveData"> & { kubeconfig?: string } = {},
   ): Promise<Result> {
-    return this.run({ command: "up", program: program ? [declarationOf(program)] : [], ...options });
+    return this.run(
+      { command: "up", program: program ? [declarationOf(program)] : [], ...options },
+      kubeconfig,
+    );
   }
 
   /** Runs any command or program, and repeats it after a timeout as {@link up} does. */
-  async run(command: Omit<Invocation, "variables">): Promise<Result> {
-    const variables = { ...this.env.cluster.variables, KUBECONFIG: this.kubeconfig };
+  async run(command: Omit<Invocation, "variables">, KUBECONFIG = this.kubeconfig): Promise<Result> {
+    const variables = { ...this.env.cluster.variables, KUBECONFIG };
     const invocation = { ...command, variables };
     let earlier = "";
     for (let attempt = 1; ; attempt += 1) {
