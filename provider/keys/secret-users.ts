@@ -14,8 +14,8 @@ export interface SecretUser {
   readonly name: string;
   readonly createdAt: number;
   /**
-   * The earliest time at which the Pod read values that it may still use: the start of its oldest running container, or
-   * of a completed init container that read the Secret. `Infinity` until a container starts, so that a Pod which has
+   * The earliest time at which the Pod read values that it may still use: the start of its oldest running container, of a
+   * completed init container that read the Secret, or of a mount that uses it. `Infinity` until a container starts, so that a Pod which has
    * read nothing compares as later than every write.
    */
   readonly readAt: number;
@@ -122,14 +122,36 @@ export function usedSecretsOf(pod: KubernetesObject): string[] {
 }
 
 function containersOf(pod: KubernetesObject): unknown[] {
-  return [...listAt(pod, "spec", "containers"), ...listAt(pod, "spec", "initContainers")];
+  return ["containers", "initContainers", "ephemeralContainers"].flatMap((field) =>
+    listAt(pod, "spec", field),
+  );
 }
 
+/** Every reference that Kubernetes counts in `VisitPodSecretNames`. */
 function referencesOf(pod: KubernetesObject): Reference[] {
   return [
     ...containersOf(pod).flatMap(variableReferencesOf),
     ...listAt(pod, "spec", "volumes").flatMap(volumeReferencesOf),
+    ...mountReferencesOf(pod),
+    ...listAt(pod, "spec", "imagePullSecrets").map((secret) => ({ name: fieldAt(secret, "name"), keys: [] })),
   ];
+}
+
+/** Where a volume names the Secret with which its plugin mounts it. */
+const mountCredentials = [
+  ["csi", "nodePublishSecretRef", "name"],
+  ["azureFile", "secretName"],
+  ...["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map((plugin) => [
+    plugin,
+    "secretRef",
+    "name",
+  ]),
+];
+
+function mountReferencesOf(pod: KubernetesObject): Reference[] {
+  return listAt(pod, "spec", "volumes").flatMap((volume) =>
+    mountCredentials.map((path) => ({ name: fieldAt(volume, ...path), keys: [] })),
+  );
 }
 
 function variableReferencesOf(container: unknown): Reference[] {
@@ -167,7 +189,9 @@ export function userOf(
   const isOurs = readsFrom(secretName, otherKeys);
   const { metadata, status } = pod;
   const { name, annotations = {}, labels = {}, deletionTimestamp } = metadata;
-  const statuses = [...listAt(status, "containerStatuses"), ...listAt(status, "initContainerStatuses")];
+  const statuses = ["containerStatuses", "initContainerStatuses", "ephemeralContainerStatuses"].flatMap(
+    (field) => listAt(status, field),
+  );
   const nameOf = (named: unknown) => fieldAt(named, "name");
   const volumes = listAt(pod, "spec", "volumes")
     .filter((one) => volumeReferencesOf(one).some(isOurs))
@@ -192,6 +216,10 @@ export function userOf(
   const initReaders = statusesOf(listAt(pod, "spec", "initContainers").filter(readsSecret));
   const completed = runsOf(initReaders, "terminated").filter((run) => fieldAt(run, "exitCode") === 0);
   const starts = startsOf([...completed, ...runsOf(statuses, "running")]);
+  // A volume is mounted before the first container starts, and keeps its key when a container restarts.
+  const isMountedWithKey = mountReferencesOf(pod).some(isOurs);
+  const acceptedAt = parseTime(stringAt(status, "startTime")) ?? (starts.length > 0 ? createdAt : undefined);
+  if (isMountedWithKey && acceptedAt !== undefined) starts.push(Math.max(createdAt, acceptedAt));
   return {
     name,
     createdAt,
@@ -202,7 +230,7 @@ export function userOf(
         variablesOf(container).map(({ keys }) => ({ readAt, keys })),
       ),
     ),
-    mountsSecret: volumes.length > 0,
+    mountsSecret: volumes.length > 0 || isMountedWithKey,
     isKeyless: !referencesOf(pod).some(readsFrom(secretName, [...otherKeys, ...keyless])),
     terminatesAt: parseTime(deletionTimestamp),
     annotations,

@@ -6,6 +6,8 @@ import { iso } from "./support/situations";
 const envFrom = { envFrom: [{ secretRef: { name: "creds" } }] };
 const volume = (secretName: string) => ({ volumes: [{ secret: { secretName } }] });
 
+const csiVolume = { volumes: [{ csi: { nodePublishSecretRef: { name: "creds" } } }] };
+
 /** A Pod that was created at second 10. */
 function pod(spec: object, status: object = {}, fields: object = {}): KubernetesObject {
   const metadata = { name: "web", creationTimestamp: iso(10_000), ...fields };
@@ -32,6 +34,17 @@ describe("the Secrets that a Pod uses", () => {
       { volumes: [{ projected: { sources: [{ secret: { name: "creds" } }] } }] },
       ["creds"],
     ],
+    ["an ephemeral container", { ephemeralContainers: [envFrom] }, ["creds"]],
+    ["imagePullSecrets", { imagePullSecrets: [{ name: "creds" }] }, ["creds"]],
+    ["a CSI volume", csiVolume, ["creds"]],
+    ["an azureFile volume", { volumes: [{ azureFile: { secretName: "creds" } }] }, ["creds"]],
+    ...["cephfs", "cinder", "flexVolume", "iscsi", "rbd", "scaleIO", "storageos"].map(
+      (plugin): [string, object, string[]] => [
+        `a volume of ${plugin}`,
+        { volumes: [{ [plugin]: { secretRef: { name: "creds" } } }] },
+        ["creds"],
+      ],
+    ),
     ["a ConfigMap", { containers: [{ envFrom: [{ configMapRef: { name: "creds" } }] }] }, []],
   ];
   for (const [title, spec, expected] of rows) {
@@ -80,6 +93,22 @@ describe("the times at which a Pod read a Secret [DATA-015]", () => {
       10,
     ],
     ["a mounted Secret", volume("creds"), { containerStatuses: running(20) }, 20, Infinity],
+    [
+      "a CSI mount and a restart",
+      csiVolume,
+      { startTime: iso(11_000), containerStatuses: running(50) },
+      11,
+      Infinity,
+    ],
+    ["a CSI mount before any container", csiVolume, { startTime: iso(11_000) }, 11, Infinity],
+    ["a CSI volume and no node", csiVolume, {}, Infinity, Infinity],
+    [
+      "an ephemeral container",
+      {},
+      { containerStatuses: running(20), ephemeralContainerStatuses: running(40) },
+      20,
+      40,
+    ],
     ["another mounted Secret", volume("other"), { containerStatuses: running(20) }, 20, 20],
   ];
   for (const [title, spec, status, first, last] of rows) {
