@@ -62,6 +62,8 @@ export interface RevokeFacts {
   readonly mayWait?: boolean | undefined;
   /** The Secret has just changed, so Reloader may still restart the Pods, or they may reread a mounted file. */
   readonly mayCatchUp?: boolean | undefined;
+  /** The user has cancelled the run, as with Ctrl-C. */
+  readonly isCancelled?: boolean | undefined;
 }
 
 export type RevokeDecision =
@@ -74,13 +76,35 @@ export type RevokeDecision =
   /** The operation fails, so the key stays valid and its state entry remains. */
   | {
       readonly action: "reject";
-      readonly reason: "notGranted" | "notInSecret" | "leaving" | "unknown" | "staying" | "reissue" | "held";
+      readonly reason:
+        | "notGranted"
+        | "notInSecret"
+        | "leaving"
+        | "unknown"
+        | "staying"
+        | "reissue"
+        | "held"
+        | "cancelled";
     };
 
 const revoke = { action: "revoke" } as const;
 
-/** Decides what happens to a key. The first rule that applies wins. */
+/** Decides what happens to a key. A cancelled run neither waits nor ends a key under Pods. */
 export function decideRevoke(facts: RevokeFacts): RevokeDecision {
+  const decision = decideUncancelled(facts);
+  if (facts.isCancelled !== true) return decision;
+  const { holders } = facts;
+  const isHeld = typeof holders === "object" ? isAnyPod(holders) : holders === "unknown";
+  const cutsOff = decision.action === "revoke" && isHeld && facts.isGone !== true;
+  return decision.action === "wait" || cutsOff ? { action: "reject", reason: "cancelled" } : decision;
+}
+
+function isAnyPod({ leaving, upcoming, staying }: Holders): boolean {
+  return [leaving, upcoming, staying].some((pods) => pods.length > 0);
+}
+
+/** The first rule that applies wins. */
+function decideUncancelled(facts: RevokeFacts): RevokeDecision {
   const { cause, replacement, holders, listed = false, mayWait = false } = facts;
   if (facts.waitsForPods === true) return decideRelease(facts);
   if (facts.shared === true) return { action: "release", reason: "shared" };
@@ -136,7 +160,7 @@ function decideRelease(facts: RevokeFacts): RevokeDecision {
   if (holders === "forbidden") return { action: "reject", reason: "unknown" };
   const action = mayWait ? "wait" : "reject";
   if (holders === "unknown") return { action, reason: "unknown" };
-  if (holders.leaving.length + holders.upcoming.length + holders.staying.length === 0) return release;
+  if (!isAnyPod(holders)) return release;
   return cause === "reissue" ? { action: "reject", reason: "reissue" } : { action, reason: "held" };
 }
 

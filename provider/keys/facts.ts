@@ -108,8 +108,12 @@ export async function gatherRevokeFacts(
     const usage = usageOfKey(situation, secrets, startedAt);
     const overwrittenAt = overwriteTime(situation, live, startedAt);
     ctx.restarts.progressOf(account.record).note(`key ${key.name}`, countHolders(usage));
-    const { mayWait } = limits();
-    const timed = { ...withSecretNotes(situation, live), waitedMs: mayWait ? waited : undefined };
+    const { mayWait, limitMs } = limits();
+    const timed = {
+      ...withSecretNotes(situation, live),
+      waitedMs: mayWait ? waited : undefined,
+      sinceWorkloadsMs: successor && now - (ctx.accesses.oldKeys.firstDeleteAt ?? now),
+    };
     return {
       mayWait,
       secret: current.secret,
@@ -120,7 +124,7 @@ export async function gatherRevokeFacts(
       holders: holdersOf(timed, usage, Date.now()),
       expectedToMove: expectedToMove(situation, usage),
       dependsOnDefaultRestart: dependsOnDefaultRestart(situation, usage),
-      mayCatchUp: mayCatchUp(situation, waited, Date.now() - (overwrittenAt ?? 0)),
+      mayCatchUp: mayCatchUp(timed, { now, overwrittenAt, limitMs }),
     };
   });
 }

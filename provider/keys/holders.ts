@@ -158,7 +158,8 @@ function groupBeforeRollout(situation: Situation, { isAnnotated }: { isAnnotated
   // If Pulumi deletes an access before it creates the replacement, the workloads roll out only after this delete.
   if (successor === undefined && isDeclared === true) return "staying";
   // Pulumi has updated the workloads by now, but an operator may still have to pass the annotations on to its Pods.
-  return hasWaitedLessThan(situation, catchUpMs) ? "leaving" : "staying";
+  const { sinceWorkloadsMs = 0 } = situation;
+  return hasWaitedLessThan(situation, catchUpMs) && sinceWorkloadsMs < catchUpMs ? "leaving" : "staying";
 }
 
 function hasWaitedLessThan({ waitedMs }: Situation, limitMs: number): boolean {
@@ -209,11 +210,19 @@ export function expectedToMove(situation: Situation, usage: readonly SecretUsage
 }
 
 /**
- * True while Pods still have time to pick up the changed Secret. A `delete` follows the write in the same run, so it
- * counts from its own start. An `update` finds a Secret that an earlier run wrote, so the time may already be over.
+ * True while Pods still have time to pick up the changed Secret. It counts from the write, so that it passes once for all
+ * keys of an update. Both the API server and the machine that ran Pulumi have dated the write, and the later time counts,
+ * so that a wrong clock cannot shorten the wait.
+ *
+ * @param time `overwrittenAt` is absent if the Secret does not exist. `limitMs` is the time limit of the call.
  */
-export function mayCatchUp({ method }: Situation, waitedMs: number, sinceWriteMs: number): boolean {
-  return (method === "update" ? Math.max(waitedMs, sinceWriteMs) : waitedMs) < catchUpMs;
+export function mayCatchUp(
+  { method, waitedMs = 0, expectedOverwriteAt = 0 }: Situation,
+  time: { readonly now: number; readonly overwrittenAt: number | undefined; readonly limitMs: number },
+): boolean {
+  const { now, limitMs, overwrittenAt = method === "update" ? 0 : now } = time;
+  const sinceWriteMs = now - Math.max(overwrittenAt, expectedOverwriteAt);
+  return Math.max(waitedMs, sinceWriteMs) < Math.min(catchUpMs, limitMs);
 }
 
 /**

@@ -1,7 +1,7 @@
 /*
  * Runs the delete of an access's state entry, in both modes. When a step fails, Pulumi cancels the steps that have not
  * started, and their leaked keys would stay valid. So a delete that has ended its key only notes why the update must
- * fail, and the run's last delete of an old key fails for all of them.
+ * fail (see pending-failure.ts), and the run's last delete of an old key fails for all of them.
  */
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import type { AccessRecord, Account } from "../run/access-records";
@@ -10,6 +10,7 @@ import type { DeleteStep } from "../run/steps";
 import { situationOf } from "./facts";
 import { reportingOldKeys } from "./failed-rotation";
 import { deferredFailure } from "./messages";
+import { mayHaveFailures, takeFailures } from "./pending-failure";
 import { completeRestart } from "./pending-restart";
 import { recordRevokedKeys } from "./revoked-keys";
 import { restartScopeOf } from "./situation";
@@ -42,8 +43,8 @@ export async function deletingEntry(
     await reportingOldKeys(account.record, removeAndRestart, entry).finally(() => {
       oldKeys.finishDelete(account.record, entry.name);
     });
-    if (successor === undefined || oldKeys.failures.length === 0 || !(await isLastDelete(ctx))) return;
-    const failures = oldKeys.failures.splice(0);
+    if (successor === undefined || !mayHaveFailures(ctx) || !(await isLastDelete(ctx))) return;
+    const failures = await takeFailures(ctx);
     if (failures.length > 0) throw new RejectedError(...deferredFailure(failures));
   } catch (error) {
     // A failure leaves this entry in the state, so the next run deletes it again.

@@ -2,6 +2,7 @@
 import { wholeSeconds } from "../driver/progress";
 import { describe, secretKind } from "../kubernetes/object";
 import { rollingKinds } from "../kubernetes/workloads";
+import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import type { DeferredFailure } from "../run/old-keys";
 import { errorDetail, withCode, type ErrorCode, repeat, step, type Message } from "../util/errors";
@@ -15,6 +16,7 @@ import type { WaitingKey } from "./waiting-key";
 const maxNamedWorkloads = 20;
 export const revokeNow = `To revoke it now, run \`pulumi up\` with ${waitVariable}=0.`;
 const releaseNow = `To release the key now, run \`pulumi up\` with ${waitVariable}=0.`;
+export const resume = repeat("Run the command again to continue.");
 const lateAdvice = "If they still use it then, that update keeps it as a waiting key and succeeds.";
 
 /** Warns that an old key stays valid, once per key and run. @param detail The rest of the sentence. */
@@ -26,6 +28,12 @@ export function warnOfValidKey(
 ): void {
   const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
   ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
+}
+
+/** Prints the first notice about an old key in a run. Progress lines and warnings report whatever else matters. */
+export function notifyOnce(ctx: RunContext, record: AccessRecord, key: string, text: string): void {
+  if (record.key(key).isAnnounced !== true) ctx.log.info(text);
+  record.recordKey(key, { isAnnounced: true });
 }
 
 /** The words to add to "stays valid" if the state lists a key that the last update may have revoked. */
@@ -81,9 +89,7 @@ export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCod
   const groups = Object.entries(texts)
     .map(([kind, text]) => ({ text, found: failures.filter((failure) => kindOf(failure) === kind) }))
     .filter(({ found }) => found.length > 0);
-  const sentences = groups.map(({ text, found }) =>
-    text(nameList(found.flatMap(({ subjects }) => subjects))),
-  );
+  const sentences = groups.map(({ text, found }) => text(nameList(found.map(({ subject }) => subject))));
   const end = repeat("Then run `pulumi up` again to finish the update, which fails for this only once.");
   return [groups[0]?.found[0]?.code ?? "OldKeyInUse", [sentences, end]];
 }
@@ -146,9 +152,29 @@ function explainHeldKey(reason: Obstacle, facts: GatheredFacts): Message {
   ];
 }
 
+function explainCancellation(facts: GatheredFacts): Message {
+  const cause = `because the run was cancelled while ${workloadsOf(facts) || "Pods"} could still use it.`;
+  return [`${cause} The key stays valid and in the state.`, resume];
+}
+
+function explainRollout(reason: "upcoming" | "leaving", facts: GatheredFacts): Message {
+  const isLeaving = reason === "leaving";
+  return [
+    `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}.`,
+    formerSecretAdvice(facts),
+    step("Fix their rollout or let it finish, then run `pulumi up` again.", { do: "fixWorkloads" }),
+    isLeaving ? "If it is only slow, raise rotation.waitSeconds." : "",
+    isLeaving && facts.listed === true
+      ? "If this program contains the fix, raise rotation.overlapHours until it is applied."
+      : "",
+    revokeNow,
+  ];
+}
+
 /** Why a key stays valid, and what to do. */
 export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""): [ErrorCode, Message] {
   const proviso = newKeyProviso(facts, successor);
+  if (reason === "cancelled") return ["OldKeyHeld", explainCancellation(facts)];
   if (facts.waitsForPods === true && reason !== "notGranted" && reason !== "notInSecret")
     return ["OldKeyHeld", [explainHeldKey(reason, facts), `${releaseNow}${proviso}`]];
   switch (reason) {
@@ -169,24 +195,8 @@ export function explain(reason: Obstacle, facts: GatheredFacts, successor = ""):
         `because Pods may still use it, and they could not be listed. ${errorDetail(facts.error)} ${revokeNow}${proviso}`,
       ];
     case "upcoming":
-    case "leaving": {
-      const slow = reason === "leaving" ? "If it is only slow, raise rotation.waitSeconds." : "";
-      const postpone =
-        reason === "leaving" && facts.listed === true
-          ? "If this program contains the fix, raise rotation.overlapHours until it is applied."
-          : "";
-      return [
-        "OldKeyHeld",
-        [
-          `because the old Pods of these workloads have not exited: ${workloadsOf(facts, reason)}.`,
-          formerSecretAdvice(facts),
-          step("Fix their rollout or let it finish, then run `pulumi up` again.", { do: "fixWorkloads" }),
-          slow,
-          postpone,
-          revokeNow,
-        ],
-      ];
-    }
+    case "leaving":
+      return ["OldKeyHeld", explainRollout(reason, facts)];
     case "held":
     case "staying":
       return [

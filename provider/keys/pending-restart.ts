@@ -7,11 +7,14 @@ import { Progress, wholeSeconds } from "../driver/progress";
 import type { KubernetesClient } from "../kubernetes/client";
 import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../kubernetes/object";
-import { replicasOf, rollingKinds } from "../kubernetes/workloads";
+import { readWorkload, replicasOf, rollingKinds } from "../kubernetes/workloads";
 import type { AccessRecord } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import type { DeferredFailure } from "../run/old-keys";
 import { CosiError, step, withCode } from "../util/errors";
 import { lastProgress } from "./facts";
+import { resume } from "./messages";
+import { deferFailures } from "./pending-failure";
 import { lastPodCount, pauseUntilPoll } from "./pod-list";
 import {
   isRestartedFor,
@@ -153,15 +156,21 @@ export async function completeRestart(
     const wait = { access: record, rotation: current.rotation, ...times };
     if (restart.byDefault === undefined) await awaitRestart(ctx, restart, wait);
     else {
-      const subjects = await watchRestart(ctx, restart, wait);
-      if (subjects.length > 0) oldKeys.failures.push({ code: "WorkloadUnavailable", subjects });
+      const down = await watchRestart(ctx, restart, wait);
+      const code = "WorkloadUnavailable";
+      await deferFailures(
+        ctx,
+        current,
+        down.map((one) => ({ code, subject: withReplicas(one), expected: one.expected })),
+      );
       // Another old entry of the access can have another cause, for which more workloads restart.
       oldKeys.finishDelete(record, name);
       if (oldKeys.remaining(record).length > 0) return;
     }
     await removeMark(restart.client, restart.secret);
   } catch (error) {
-    if (restartModeOf(secret) === "always" || !(error instanceof CosiError)) throw error;
+    const mustFail = restartModeOf(secret) === "always" || ctx.connections.cancelled.aborted;
+    if (mustFail || !(error instanceof CosiError)) throw error;
     const text = `Could not check that its workloads have restarted with the new key. ${error.detail}`;
     ctx.log.warn("Secret", pathOf(secret), withCode("RestartUnchecked", text));
   }
@@ -178,7 +187,7 @@ export async function awaitRestart(
   restart: PendingRestart,
   wait?: RestartWait,
 ): Promise<void> {
-  const workloads = (await watchRestart(ctx, restart, wait)).join(", ");
+  const workloads = (await watchRestart(ctx, restart, wait)).map(withReplicas).join(", ");
   if (workloads === "") return;
   throw new RejectedError("WorkloadUnavailable", [
     `${workloads} did not become available after the restart for ${describe(secretKind, restart.secret)}.`,
@@ -192,14 +201,18 @@ export async function awaitRestart(
  * whose old Pods are still running only gets a warning. The limit counts from the last progress, unless the wait is only for
  * such workloads, and their key stays valid.
  */
-async function watchRestart(ctx: RunContext, restart: PendingRestart, wait?: RestartWait): Promise<string[]> {
+async function watchRestart(
+  ctx: RunContext,
+  restart: PendingRestart,
+  wait?: RestartWait,
+): Promise<Unavailable[]> {
   const start = Date.now();
   const mayWait = (elapsed: number) =>
     wait !== undefined && limitsOf(wait.rotation, elapsed, process.env[waitVariable]).mayWait;
   const { access = restart, startedAt = start, keepsKey = false } = wait ?? {};
   const progress = new Progress(ctx.log);
   for (let isFirst = true; ; isFirst = false) {
-    if (!isFirst) await pauseUntilPoll(lastPodCount(restart.client, restart.secret.namespace));
+    if (!isFirst) await pauseUnlessCancelled(ctx, restart);
     const now = Date.now();
     const hasTime = () => mayWait(now - lastProgress(ctx, access, startedAt));
     let unavailable: Unavailable[];
@@ -218,12 +231,20 @@ async function watchRestart(ctx: RunContext, restart: PendingRestart, wait?: Res
     const down = unavailable.filter((one) => !unfinished.includes(one));
     if (down.length === 0 && keepsKey ? !mayWait(now - startedAt) : !hasTime()) {
       warnOfUnfinished(ctx, restart, unfinished);
-      return down.map(withReplicas);
+      return down;
     }
     const elapsed = Date.now() - start;
     const workloads = unavailable.map(withReplicas).join(", ");
     progress.report(elapsed, `${workloads}: waiting for the restarted Pods (${wholeSeconds(elapsed)})`);
   }
+}
+
+async function pauseUnlessCancelled(ctx: RunContext, { client, secret }: PendingRestart): Promise<void> {
+  const { cancelled } = ctx.connections;
+  await pauseUntilPoll(lastPodCount(client, secret.namespace), cancelled);
+  if (!cancelled.aborted) return;
+  const text = `The run was cancelled while it waited for the restarted workloads of ${describe(secretKind, secret)}.`;
+  throw new RejectedError("WorkloadUnavailable", [text, resume]);
 }
 
 export function noteOldPods(ctx: RunContext, access: object, moving: readonly SecretUser[]): void {
@@ -264,6 +285,7 @@ interface Unavailable {
   /** Such as `0/2`. */
   readonly replicas: string;
   readonly hasOldPods: boolean;
+  readonly expected: NonNullable<DeferredFailure["expected"]>;
 }
 
 function withReplicas({ name, replicas }: Unavailable): string {
@@ -289,11 +311,9 @@ async function unavailableWorkloads(
     .map(workloadName);
   const unavailable: Unavailable[] = [];
   for (const [key, before] of counts) {
-    const [kindName, name = ""] = key.split("/");
-    const kind = rollingKinds.find((known) => known.kind === kindName);
-    const object = kind && (await client.get(kind, { namespace, name }));
-    if (kind === undefined || object === undefined || object.metadata.deletionTimestamp !== undefined)
-      continue;
+    const found = await readWorkload(client, namespace, key);
+    if (found === undefined) continue;
+    const { kind, object } = found;
     const { wanted, rolledOut } = replicasOf(kind, object);
     const expected = Math.min(before, wanted);
     const workload = describe(kind, object.metadata);
@@ -302,7 +322,12 @@ async function unavailableWorkloads(
     // While old Pods remain, only their exit is progress.
     if (!hasOldPods) ctx.restarts.progressOf(access).note(workload, before - Math.min(rolledOut, before));
     if (expected > 0 && (rolledOut < expected || hasOldPods))
-      unavailable.push({ name: workload, replicas: `${rolledOut}/${expected}`, hasOldPods });
+      unavailable.push({
+        name: workload,
+        replicas: `${rolledOut}/${expected}`,
+        hasOldPods,
+        expected: { workload: key, replicas: expected },
+      });
   }
   return unavailable;
 }

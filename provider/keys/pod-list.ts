@@ -32,6 +32,11 @@ export function pollDelayMs(podCount: number, now: number): number {
   return intervalMs <= shortestPollMs ? shortestPollMs : intervalMs - (now % intervalMs);
 }
 
-export function pauseUntilPoll(podCount = 0): Promise<void> {
-  return pause(pollDelayMs(podCount, Date.now()));
+/** @param cancelled Ends the pause early. */
+export async function pauseUntilPoll(podCount = 0, cancelled?: AbortSignal): Promise<void> {
+  try {
+    await pause(pollDelayMs(podCount, Date.now()), undefined, { signal: cancelled });
+  } catch (error) {
+    if (cancelled?.aborted !== true) throw error;
+  }
 }

@@ -196,7 +196,7 @@ async function restartFor(
 
   await restartWorkload(ctx, change, { kind, object, id }, reverted);
   const instead = reverted === "label" ? "an annotation" : "a label";
-  ctx.log.info(
+  ctx.log.progress(
     reverted === undefined
       ? `Restarting ${workloadName(pod)}, because ${describe(secretKind, change.secret)} changed.`
       : `Restarting ${workloadName(pod)} with ${instead}, because the ${reverted} was reverted.`,

@@ -4,6 +4,7 @@ import { RejectedError } from "../kubernetes/kubernetes-error";
 import { describe, secretKind } from "../kubernetes/object";
 import type { Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
+import type { DeferredFailure } from "../run/old-keys";
 import { CosiError, withCode, render, type Step } from "../util/errors";
 import { decideByEvidence, decideRevoke, isUrgent, type KeyEvidence, type RevokeDecision } from "./decision";
 import {
@@ -19,6 +20,7 @@ import {
 import {
   explain,
   maybeRevokedSuffix,
+  notifyOnce,
   revokeNow,
   stillInUse,
   waitingLine,
@@ -28,12 +30,13 @@ import {
   workloadsOf,
 } from "./messages";
 import { periodOfHiddenKey } from "./periods";
+import { deferFailures, failuresForPods, noteFailures, supersedeNotes } from "./pending-failure";
 import { awaitRestart, isOutage, noteOldPods, pendingRestartOf } from "./pending-restart";
 import { pauseUntilPoll } from "./pod-list";
 import { markLeftBehind } from "./replaced-entries";
-import { isFailedRestart, restartOldPods, workloadName } from "./restart";
+import { isFailedRestart, restartOldPods } from "./restart";
 import { recordRevokedKeys } from "./revoked-keys";
-import { isInRollout, type SecretUser } from "./secret-users";
+import type { SecretUser } from "./secret-users";
 import { failsForHolders, listingOf, restartScopeOf, waitVariable } from "./situation";
 import { isTriggered, type WaitingKey } from "./waiting-key";
 
@@ -43,6 +46,8 @@ export type RevokePermit = typeof permit;
 
 type Send = (permit: RevokePermit) => Promise<void>;
 type Settled = Exclude<RevokeDecision, { action: "wait" }>;
+/** `waitedMs` is absent if the decision needed no wait. */
+type SettledFacts = GatheredFacts & { readonly waitedMs: number | undefined };
 
 /** How the caller's mode reaches one key. */
 export interface KeyAccess {
@@ -63,9 +68,11 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
   const { account, key, successor } = old;
   if (access.observed.adopted === true) account.record.recordKey(key.name, { validity: "adopted" });
   const [decision, facts] = await settle(ctx, account.label, () => factsAboutKey(ctx, old, access));
+  if (facts.isGone !== true && decision.action !== "reject") supersedeNotes(ctx, key);
   ctx.log.secrets.forget(key.accountId);
   const isAdopted = facts.adopted === true;
-  if (decision.action !== "revoke" && !isAdopted) await markLeftBehind(ctx, old, facts);
+  if (decision.action !== "revoke" && !isAdopted && !ctx.connections.cancelled.aborted)
+    await markLeftBehind(ctx, old, facts);
   if (decision.action === "reject") {
     const [code, reason] = explain(decision.reason, facts, successor?.name);
     throw new RejectedError(code, [
@@ -74,6 +81,13 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
     ]);
   }
   if (decision.action === "keep") reportKeptKey(ctx, old, decision.reason, facts);
+  if (decision.action === "release" && facts.waitedMs !== undefined)
+    notifyOnce(
+      ctx,
+      account.record,
+      key.name,
+      `Releasing the old key of access ${account.label} after ${wholeSeconds(facts.waitedMs)}.`,
+    );
   if (isAdopted) warnOfHolders(ctx, account.label, facts);
   if (decision.action === "revoke") await sendPermitted(ctx, old, facts, access);
   return decision;
@@ -83,7 +97,7 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
 async function sendPermitted(
   ctx: RunContext,
   old: OldKey,
-  facts: GatheredFacts & { readonly hasWaited: boolean },
+  facts: SettledFacts,
   access: KeyAccess,
 ): Promise<void> {
   const { account, key, successor } = old;
@@ -94,31 +108,32 @@ async function sendPermitted(
   }
   const mayGoBack = facts.restartMode === "always" && !mayHaveLeaked(old, facts);
   if (mayGoBack && facts.forced !== true && facts.isGone !== true) await requireAvailable(ctx, old);
+  const notify = (text: string) => {
+    notifyOnce(ctx, account.record, key.name, text);
+  };
+  if (facts.waitedMs !== undefined)
+    notify(`Revoking the old key of access ${account.label} after ${wholeSeconds(facts.waitedMs)}.`);
   warnOfHolders(ctx, account.label, facts);
+  const failures = cutOffFailures(ctx, old, facts);
+  await noteFailures(ctx, account, failures);
   account.record.recordKey(key.name, { validity: "revokeStarted" });
   await access.send(permit);
   account.record.recordKey(key.name, { validity: "revoked" });
-  noteCutOff(ctx, old, facts);
+  ctx.accesses.oldKeys.failures.push(...failures);
   if (successor !== undefined && mayHaveLeaked(old, facts)) await tryRevokedKey(ctx, old, facts, access);
   const isProvisional = listingOf(old)?.isProvisional === true;
   if (isProvisional && old.method === "delete") await recordRevokedKeys(ctx, account, [key]);
   const wasWaiting = (facts.listed === true && !isProvisional) || account.waitingKeys.includes(key);
-  // If the call has waited for Pods, `settle` has already reported the revoke.
-  if (wasWaiting && !facts.hasWaited)
-    ctx.log.info(`The old account ${key.accountId} of access ${account.label} is revoked.`);
+  if (wasWaiting) notify(`The old account ${key.accountId} of access ${account.label} is revoked.`);
 }
 
-/** Notes the workloads that have just lost their key, for which the update fails at its end (see last-delete.ts). */
-function noteCutOff(ctx: RunContext, old: OldKey, facts: GatheredFacts): void {
-  const { holders, forced, overlap } = facts;
+/** The workloads that lose their key by the revoke, for which the update fails at its end (see last-delete.ts). */
+function cutOffFailures(ctx: RunContext, old: OldKey, facts: GatheredFacts): DeferredFailure[] {
+  const { holders, forced, overlap, secrets = [] } = facts;
   // These settings ask for a revoke under running Pods.
   if (forced === true || overlap === "cancelled" || facts.isGone === true || typeof holders !== "object")
-    return;
-  if (!failsForHolders(situationOf(ctx, old))) return;
-  for (const pod of holders.staying) {
-    const isRollingOut = isInRollout(pod);
-    ctx.accesses.oldKeys.failures.push({ code: "OldKeyInUse", subjects: [workloadName(pod)], isRollingOut });
-  }
+    return [];
+  return failsForHolders(situationOf(ctx, old)) ? failuresForPods(old.key, holders.staying, secrets) : [];
 }
 
 /** Some drivers report a revoke and do none. Repeating it would not help, so the update fails once, at its end. */
@@ -133,7 +148,7 @@ async function tryRevokedKey(
   ctx.log.warn("access", account.label, withCode("KeyStillValid", text));
   // Without a Secret, nothing records that an update has failed for this key. So only the update that replaced it fails.
   if (secret !== undefined || account.record.replaced?.name === key.name)
-    ctx.accesses.oldKeys.failures.push({ code: "KeyStillValid", subjects: [key.accountId] });
+    await deferFailures(ctx, account, [{ code: "KeyStillValid", subject: key.accountId }]);
 }
 
 /**
@@ -364,20 +379,18 @@ async function settle(
   ctx: RunContext,
   access: string,
   gather: () => Promise<GatheredFacts>,
-): Promise<[Settled, GatheredFacts & { readonly hasWaited: boolean }]> {
+): Promise<[Settled, SettledFacts]> {
+  const { cancelled } = ctx.connections;
   const start = Date.now();
   const progress = new Progress(ctx.log);
+  let facts = await gather();
   for (let isFirst = true; ; isFirst = false) {
-    const facts = await gather();
-    const decision = decideRevoke(facts);
+    const decision = decideRevoke({ ...facts, isCancelled: cancelled.aborted });
     const elapsed = Date.now() - start;
-    if (decision.action === "release" && !isFirst)
-      ctx.log.info(`Releasing the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
-    if (decision.action === "revoke" && !isFirst)
-      ctx.log.info(`Revoking the old key of access ${access} after ${wholeSeconds(elapsed)}.`);
-    if (decision.action !== "wait") return [decision, { ...facts, hasWaited: !isFirst }];
+    if (decision.action !== "wait") return [decision, { ...facts, waitedMs: isFirst ? undefined : elapsed }];
     const line = waitingLine(decision.reason, facts, { access, elapsedMs: elapsed, isFirst });
     progress[isFirst ? "reportNow" : "report"](elapsed, line);
-    await pauseUntilPoll(facts.podCount);
+    await pauseUntilPoll(facts.podCount, cancelled);
+    if (!cancelled.aborted) facts = await gather();
   }
 }

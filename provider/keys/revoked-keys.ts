@@ -4,7 +4,7 @@
  * repeated by the next run, and a provisional waiting key stays listed although the same update has revoked it.
  */
 import { secretKind, type KubernetesObject } from "../kubernetes/object";
-import type { Account, WorkloadSecret } from "../run/access-records";
+import type { AccessRecord, Account, WorkloadSecret } from "../run/access-records";
 import type { RunContext } from "../run/context";
 import { CosiError } from "../util/errors";
 import { digest } from "../util/values";
@@ -16,7 +16,7 @@ const revokedAnnotation = "pulumi-cosi/revoked-keys";
 const maxRecordedKeys = 32;
 
 /** An account can be granted again under its name, so the time of the grant is part of a key's identity. */
-function idOf({ name, accountId, grantedAt = null }: WaitingKey): string {
+export function idOf({ name, accountId, grantedAt = null }: WaitingKey): string {
   return digest([name, accountId, grantedAt]).slice(0, 12);
 }
 
@@ -50,14 +50,17 @@ export function rememberRevokedKeys(ctx: RunContext, secret: KubernetesObject): 
   for (const id of idsIn(secret)) ctx.accesses.oldKeys.revoked.add(id);
 }
 
+export function secretForNotes({ secret, current }: AccessRecord): WorkloadSecret | undefined {
+  return secret ?? current?.secrets[0];
+}
+
 /** If the record cannot be written, a later run only repeats the revoke. */
 export async function recordRevokedKeys(
   ctx: RunContext,
   account: Account,
   keys: readonly WaitingKey[],
 ): Promise<void> {
-  const { record } = account;
-  const secret = record.secret ?? record.current?.secrets[0];
+  const secret = secretForNotes(account.record);
   if (secret === undefined || keys.length === 0) return;
   // Pulumi deletes the old entries of one access concurrently.
   await ctx.objectLocks.run(`${revokedAnnotation} ${secret.namespace}/${secret.name}`, () =>
@@ -73,7 +76,7 @@ export async function annotateSecret(
   ctx: RunContext,
   account: Account,
   secret: WorkloadSecret,
-  annotationsFor: (live: LiveSecret | undefined) => Record<string, string>,
+  annotationsFor: (live: LiveSecret | undefined) => Record<string, string | null>,
 ): Promise<void> {
   if ((account.driver ?? account.record.secret ?? secret.ownerUid) === undefined) return;
   try {

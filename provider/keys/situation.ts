@@ -44,6 +44,8 @@ export interface Situation {
   readonly expectedOverwriteAt?: number | undefined;
   /** How long the call has waited for Pods. Absent once the time limit is reached. */
   readonly waitedMs?: number | undefined;
+  /** How long ago Pulumi finished updating the workloads. Absent if only {@link waitedMs} shows that. */
+  readonly sinceWorkloadsMs?: number | undefined;
 }
 
 export function situationFacts(situation: Situation, now: number): Omit<RevokeFacts, "holders"> {
@@ -160,8 +162,17 @@ export function fateOfBuckets(situation: Situation): "replaced" | "mayBeDeleted"
   return account.buckets.every((id) => successor?.buckets.includes(id)) ? "kept" : "mayBeDeleted";
 }
 
+/** True if the key was granted for a bucket that the store has lost since, and that an update has created again. */
+export function isForLostBucket(
+  { grantedAt }: Pick<WaitingKey, "grantedAt">,
+  { bucketRecreatedAt }: Pick<Entry, "bucketRecreatedAt">,
+): boolean {
+  return Date.parse(grantedAt ?? "") < Date.parse(bucketRecreatedAt ?? "");
+}
+
 /** True if the successor has another Driver or bucket than the old state entry. */
-function isMove({ account, replaced }: Situation, successor: Entry): boolean {
+function isMove({ account, key, replaced }: Situation, successor: Entry): boolean {
+  if (isForLostBucket(key, successor)) return true;
   // The new Driver could not revoke a waiting key in the old store later, so this is a move even if the bucket's ID stays.
   if (successor.driver && account.driver?.differsFrom(successor.driver.reference)) return true;
   if (account.buckets[0] !== successor.buckets[0]) return true;
@@ -190,6 +201,7 @@ export function limitsOf(rotation: RotationSchedule | undefined, waitedMs: numbe
   return {
     whenInUse: rotation?.whenInUse,
     forced: given !== "" && seconds === 0,
+    limitMs: seconds * 1000,
     mayWait: seconds > 0 && waitedMs < seconds * 1000,
   };
 }

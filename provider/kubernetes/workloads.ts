@@ -104,6 +104,14 @@ export function workloadReader(
   };
 }
 
+/** Reads one of {@link rollingKinds}, unless it is deleted. @param workload As `<kind>/<name>`. */
+export async function readWorkload(client: KubernetesClient, namespace: string, workload: string) {
+  const [kindName, name = ""] = workload.split("/");
+  const kind = rollingKinds.find((known) => known.kind === kindName);
+  const object = kind && (await client.get(kind, { namespace, name }));
+  return kind && object && object.metadata.deletionTimestamp === undefined ? { kind, object } : undefined;
+}
+
 /** The replicas of one of {@link rollingKinds}, as its status counts them. */
 export interface Replicas {
   readonly wanted: number;

@@ -52,6 +52,8 @@ export interface Account<Key extends WaitingKey = WaitingKey> {
   };
   /** The ID of its bucket, then those of its additional buckets. */
   readonly buckets: readonly string[];
+  /** When an update last created its bucket again, after the store had lost it. */
+  readonly bucketRecreatedAt?: string | undefined;
   /** The URN of its component, and the Secrets that its own state names. */
   readonly component: string | undefined;
   readonly secrets: readonly WorkloadSecret[];
@@ -278,6 +280,8 @@ interface KeyRecord {
   readonly revokedAs?: "entry" | "waiting";
   /** A scheduled rotation has granted nothing, so the new state entry has this key too. */
   readonly isKept?: true;
+  /** This run has printed its one notice about the key. */
+  readonly isAnnounced?: boolean;
   /** What an error can say about the key. `valid`: the store has confirmed that it has the account. */
   readonly validity?: "valid" | "adopted" | "revokeStarted" | "revoked";
 }
@@ -317,6 +321,11 @@ export class AccessRecords {
     const record = this.#records.get(key) ?? new Access();
     this.#records.set(key, record);
     return record;
+  }
+
+  /** The records of all accesses that this run has seen. */
+  all(): AccessRecord[] {
+    return [...new Set(this.#records.values())];
   }
 
   /** Records that the access of an object is replaced or recreated, so the object's Secret is too. */

@@ -57,7 +57,8 @@ export interface BucketAccessRotation {
   whenInUse?: pulumi.Input<"keep" | "revoke">;
   /**
    * Seconds to wait for the Pods that have the old key to exit. After that, the update fails and the key stays valid,
-   * unless only the default restart of an app component is unfinished. `PULUMI_COSI_POD_WAIT_SECONDS` takes precedence.
+   * unless only the default restart of an app component is unfinished. If the key would end under its Pods, and no
+   * `trigger` has changed, the time counts from the rollout's last progress. `PULUMI_COSI_POD_WAIT_SECONDS` takes precedence.
    *
    * @default 300
    */

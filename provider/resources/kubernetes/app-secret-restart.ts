@@ -1,6 +1,7 @@
 // The Secret's part of restarting workloads. A write that replaces the key, or with `restartWorkloads` any data, also marks
 // the Secret with an annotation, which stays until the restart is complete. This file adds that mark, and decides whether
 // the Secret's own step restarts the workloads, or leaves that to the later delete of the old key.
+import { notifyOnce } from "../../keys/messages";
 import {
   awaitRestart,
   isAvoidingDowntime,
@@ -40,17 +41,22 @@ export function announceRestart(
   ctx: RunContext,
   olds: Partial<Content>,
   news: Content,
-  { plan, replaced }: AccessRecord,
+  access: AccessRecord,
 ): void {
+  const { plan, replaced } = access;
+  const notify = (text: string) => {
+    if (replaced === undefined) ctx.log.info(text);
+    else notifyOnce(ctx, access, replaced.name, text);
+  };
   if (olds.data === undefined || sameValue(olds.data, news.data)) return;
   // No running Pod uses a Secret under a new name or namespace. Pointing a workload to it already starts new Pods.
   if (olds.namespace !== news.namespace || olds.name !== news.name) return;
   const [mode, secret] = [restartModeOf(news), describe(secretKind, news)];
   if (mode === "byDefault" && replaced !== undefined)
-    ctx.log.info(`This update restarts the workloads that would keep the old key of ${secret}.`);
+    notify(`This update restarts the workloads that would keep the old key of ${secret}.`);
   if (mode !== "always") return;
   const condition = plan?.change !== "replaced" && containsUnknown(news.data) ? ", if its data changes" : "";
-  ctx.log.info(`This update restarts the workloads that use ${secret}${condition}.`);
+  notify(`This update restarts the workloads that use ${secret}${condition}.`);
 }
 
 /** Returns the content to write, marked if the write requires a restart. */

@@ -179,9 +179,9 @@ interface AccessCodes {
   NotRestarted: never;
   /** Warning: with `restartWorkloads: false`, a new `rotation.trigger` revokes the old key under the Pods that use it. Remove that input, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
   RestartNeeded: never;
-  /** A workload that the update restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` for a slow rollout, then run `pulumi up`. */
+  /** A workload that the update restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` if its Pods start slowly, then run `pulumi up`. Ctrl-C during that wait also gives this error. */
   WorkloadUnavailable: never;
-  /** Warning: the update restarts the named workloads, but cannot [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
+  /** Warning: the update restarts the named workloads, but does not [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
   RestartUnchecked: never;
 }
 

@@ -203,7 +203,7 @@ describe("the Pods that use an old key, if nothing restarts them [DATA-015]", fu
       assert.match(lines.join(), new RegExp(`${namespace}/web`));
       await api.client.patchStatus(podKind, pod, { phase: "Succeeded" });
       await done;
-      assert.match(lines.at(-1) ?? "", /^Revoking the old key of access photos after/);
+      assert.match(lines.join(), /before revoking the old key of access photos/);
       assert.deepEqual(driver.liveKeys(), [currentKey()]);
       assert.doesNotMatch(lines.join(), /warning/);
     });

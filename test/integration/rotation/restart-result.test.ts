@@ -316,7 +316,6 @@ describe("the result of restartWorkloads [DATA-015]", () => {
     it("says how the wait after a trigger ends, and how to avoid that", async () => {
       await deploy(["photos"], { restartWorkloads: false });
       await up(leak({ waitSeconds: 1 }));
-      assert.match(output(), /^Deployment web: will lose access within two minutes/m);
       assert.match(output(), /OldKeyInUse.*Deployment web.*podAnnotations.*restartWorkloads/);
       assert.doesNotMatch(output(), /overlapHours/);
     });

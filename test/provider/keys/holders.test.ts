@@ -482,18 +482,33 @@ describe("the key in a Secret [DATA-015]", () => {
 });
 
 describe("the time for Pods to catch up", () => {
-  const rows: [Situation, waited: number, sinceWrite: number, boolean][] = [
-    [deleting, 119_999, hour, true],
-    [deleting, 120_000, 0, false],
-    [updating, 0, 119_999, true],
-    [updating, 0, 120_000, false],
-    [updating, 120_000, 0, false],
+  const rows: [string, Situation, sinceWrite: number | undefined, boolean, limitMs?: number][] = [
+    ["just under two minutes after the write", deleting, 119_999, true],
+    ["two minutes after the write, in a delete that has just begun", deleting, 120_000, false],
+    ["two minutes after the write, in an update", updating, 120_000, false],
+    ["after a shorter time limit", deleting, 30_000, false, 30_000],
+    ["if the API server's clock is behind", { ...deleting, expectedOverwriteAt: now - 119_999 }, hour, true],
+    [
+      "after a wait of two minutes, whatever the clocks say",
+      { ...deleting, waitedMs: 120_000 },
+      -hour,
+      false,
+    ],
+    ["in a delete without a Secret", { ...deleting, waitedMs: 119_999 }, undefined, true],
+    ["in an update without a Secret", updating, undefined, false],
   ];
-  for (const [situation, waited, sinceWrite, expected] of rows) {
-    it(`${expected ? "runs" : "is over"} in ${situation.method} after ${waited} ms, ${sinceWrite} ms after the write`, () => {
-      assert.equal(mayCatchUp(situation, waited, sinceWrite), expected);
+  for (const [title, situation, sinceWrite, expected, limitMs = 300_000] of rows) {
+    it(`${expected ? "runs" : "is over"} ${title}`, () => {
+      const overwrittenAt = sinceWrite === undefined ? undefined : now - sinceWrite;
+      assert.equal(mayCatchUp(situation, { now, overwrittenAt, limitMs }), expected);
     });
   }
+
+  it("passes once for all Pods whose podAnnotations start no rollout", () => {
+    const groupAfter = (sinceWorkloadsMs: number) =>
+      groupOf({ ...deleting, waitedMs: 0, sinceWorkloadsMs }, pod(annotated), writtenAt);
+    assert.deepEqual([groupAfter(119_999), groupAfter(120_000)], ["leaving", "staying"]);
+  });
 });
 
 describe("the holders after a failed request [DATA-015]", () => {

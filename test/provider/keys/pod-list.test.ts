@@ -31,6 +31,13 @@ describe("the lists of Pods", () => {
     assert.deepEqual(new Set(await Promise.all(callers)), new Set([true]));
   });
 
+  it("are not paced any longer once the run is cancelled", async () => {
+    const ctrlC = new AbortController();
+    const paused = pauseUntilPoll(0, ctrlC.signal).then(() => "cancelled");
+    ctrlC.abort();
+    assert.equal(await Promise.race([paused, pause(500, "still waiting")]), "cancelled");
+  });
+
   it("are shared by ten waits among 3,000 Pods, with one list in six seconds", async () => {
     const { client, lists } = await clusterWith(3000);
     await listPods(client, "shop");

@@ -302,3 +302,13 @@ describe("the start of the time limit [DATA-015]", () => {
     });
   }
 });
+
+describe("a key of a bucket that was lost and created again [DATA-015]", () => {
+  const successor = entry("new", { bucketRecreatedAt: iso(rotatedAt) });
+  const causeOf = (grantedAt: string | null) =>
+    situationFacts(ownKey("delete", entry("old", {}, { grantedAt }), successor), rotatedAt).cause;
+
+  it("has moved only if it is known to be older than the new bucket", () => {
+    assert.deepEqual([iso(rotatedAt - 1), iso(rotatedAt), null].map(causeOf), ["move", "routine", "routine"]);
+  });
+});

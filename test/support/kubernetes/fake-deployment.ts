@@ -12,6 +12,8 @@ export interface FakeDeploymentOptions {
   /** The Secret in its `envFrom`. */
   readonly secret: string;
   readonly strategy?: object;
+  /** It names the Secret only in a CSI volume. `variables` then has the key of its mount. */
+  readonly usesCsi?: boolean;
   /** @default 1 */
   readonly replicas?: number;
   /** It changes only when the test calls `step`. */
@@ -44,8 +46,14 @@ export class FakeDeployment {
   static async start(client: KubernetesClient, options: FakeDeploymentOptions): Promise<FakeDeployment> {
     const { namespace, name, secret, strategy, replicas = 1, isStepped = false } = options;
     const labels = { app: name };
-    const containers = [{ name: "app", image: "app", envFrom: [{ secretRef: { name: secret } }] }];
-    const template = { metadata: { labels }, spec: { containers, automountServiceAccountToken: false } };
+    const csi = { driver: "s3.csi.example.com", nodePublishSecretRef: { name: secret } };
+    const [envFrom, volumes] =
+      options.usesCsi === true ? [[], [{ name: "bucket", csi }]] : [[{ secretRef: { name: secret } }], []];
+    const containers = [{ name: "app", image: "app", envFrom }];
+    const template = {
+      metadata: { labels },
+      spec: { containers, volumes, automountServiceAccountToken: false },
+    };
     const spec = { selector: { matchLabels: labels }, template, strategy, replicas };
     await client.create(deploymentKind, { metadata: { namespace, name }, spec });
     const deployment = new FakeDeployment(client, options);

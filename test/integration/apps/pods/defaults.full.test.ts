@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { Client } from "pg";
 import { IMAGE } from "../../../../tools/load/load-node";
+import { until } from "../../../../tools/load/traffic";
 import { NODE_ADDRESS } from "../../../../tools/local/node/configuration";
 import { bundle } from "../../../../tools/local/node/node";
 import { startLocalPostgres, type LocalPostgres } from "../../../../tools/local/postgres";
@@ -36,8 +37,14 @@ describe("a program without any set-up for restarts, and Deployments that kubect
   });
   afterEach(() => app.remove());
 
-  /** Applies one replica of an application that takes three seconds to shut down. */
-  async function apply(name: string, secret: string, image: string, variables: object = {}): Promise<void> {
+  /** Applies an application that takes three seconds to shut down. */
+  async function apply(
+    name: string,
+    secret: string,
+    image: string,
+    variables: object = {},
+    rollout: object = {},
+  ): Promise<void> {
     const fields = { POD_NAME: "metadata.name", POD_NAMESPACE: "metadata.namespace" };
     const values = { WORKLOAD: name, SHUTDOWN_SECONDS: "3", ...variables };
     const container = {
@@ -55,6 +62,7 @@ describe("a program without any set-up for restarts, and Deployments that kubect
     };
     const labels = { app: name };
     const spec = {
+      ...rollout,
       selector: { matchLabels: labels },
       template: { metadata: { labels }, spec: { containers: [container] } },
     };
@@ -89,6 +97,39 @@ new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
     await app.rollOut(program(notDue));
     await app.stack.succeed(["preview", "--expect-no-changes"]);
     await app.stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
+  });
+
+  it("lose no request to a narrowing whose rollout takes longer than the time limit", async () => {
+    const waitSeconds = 45;
+    const program = (args: string) => `
+const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+new cosi.AppBucket("photos", { namespace, driver, rotation: { waitSeconds: ${waitSeconds} }, ${args} });`;
+    await app.up(program(""));
+    // The rollout replaces one Pod at a time, and each takes at least 15 seconds.
+    const strategy = { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } };
+    await apply("web", "photos", IMAGE, {}, { replicas: 4, minReadySeconds: 15, strategy });
+    await app.untilRunning("four Pods", (running) => running.length === 4);
+
+    const startedAt = Date.now();
+    const output = await app.rollOut(program('prefix: "a/"'));
+    assert.doesNotMatch(output, /warning: (access|Secret).*\[(Old|Not|Restart)/);
+    assert.ok(Date.now() - startedAt > waitSeconds * 1000);
+  });
+
+  it("keep their key if Ctrl-C ends the wait for them", async () => {
+    const program = (args: string) => `
+const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
+new cosi.AppBucket("photos", { namespace, driver, restartWorkloads: false, ${args} });`;
+    await app.up(program(""));
+    await apply("web", "photos", IMAGE);
+    const old = await app.secret();
+
+    const command = app.killableUp(program("rotation: { trigger: 1 }"));
+    await until("the wait", () => command.output().includes("Waiting before revoking"));
+    command.interrupt();
+    assert.match((await command.ended).text, /OldKeyHeld.*cancelled.*stays valid and in the state/);
+    assert.deepEqual([await app.isValid(old), await app.isValid(await app.secret())], [true, true]);
+    await app.assertUndisturbed();
   });
 
   it("lose no query to a database through a trigger, a schedule and a narrowing", async () => {

@@ -30,6 +30,6 @@ describe("docs/hosted-stores.md, with real Pods", function () {
     const app = await RunningApp.create(cluster(), "shop", { ...variables, ...api.variables });
     cleanups.push(() => app.remove());
     await app.deploy(withWorkloads(first), ["web", "chart"]);
-    assert.match(await app.rollOut(withWorkloads(rotated)), /Releasing the old key of access photos/);
+    assert.match(await app.rollOut(withWorkloads(rotated)), /releasing the old key of access photos/);
   });
 });

@@ -10,6 +10,8 @@ export type Part = "cli" | "host";
 export class KillableCommand {
   /** Resolves when the CLI exits for any reason. */
   readonly ended: Promise<{ code: number | null; text: string }>;
+  /** What the command has printed so far. */
+  readonly output: () => string;
   readonly #cli: number;
 
   /**
@@ -35,7 +37,8 @@ export class KillableCommand {
       ledger.recordProcess("pulumi", this.#cli);
     });
     let text = "";
-    stack.watchOutput(args, () => text);
+    this.output = () => text;
+    stack.watchOutput(args, this.output);
     for (const stream of [cli.stdout, cli.stderr]) {
       stream.on("data", (data: Buffer) => (text += data.toString()));
     }

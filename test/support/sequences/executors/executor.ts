@@ -52,6 +52,8 @@ export interface Invocation {
   readonly replace?: string | undefined;
   /** Kills the run when the driver has completed this many changes, before the provider sees the last reply. */
   readonly killAfter?: number | undefined;
+  /** Acts as Ctrl-C does for the providers. Only the simulated engine can. */
+  readonly cancelled?: AbortSignal;
   /** Fails a step before it has any effect. Only the steps of the provider in `file`, and those of the kind `on`, count. */
   readonly stepFault?: {
     readonly at: number;

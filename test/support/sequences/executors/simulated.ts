@@ -90,6 +90,9 @@ export async function simulatedExecutor({
     killed: Promise<"killed">,
   ): Promise<Result["status"]> {
     const ctx = contextFor(invocation, log);
+    invocation.cancelled?.addEventListener("abort", () => {
+      ctx.connections.cancel();
+    });
     const deployment = new Deployment(
       stack.state.map((entry) => ({ ...entry })),
       providers(ctx),
