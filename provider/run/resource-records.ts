@@ -67,6 +67,8 @@ interface Entry {
   deletedFirst?: { readonly name: string; readonly losesData: boolean } | undefined;
   /** The resource that has asked the driver to create it in this run. */
   createdBy?: DriverResource;
+  /** When this run or an earlier one created it again, after the store had lost it. */
+  recreatedAt?: string;
   /** That create has found an existing bucket, which may be a stranger's. */
   isDoubted?: boolean;
   /** `diff` planned a replacement. A released bucket is deleted first but retained, so its keys keep working. */
@@ -170,6 +172,10 @@ export class ResourceRecords {
   beginCreate(bucket: BucketIdentity): void {
     const { driver, name = "", existingBucketId } = bucket;
     if (existingBucketId === undefined) Object.assign(this.bucketByName(driver, name), { createdBy: bucket });
+  }
+
+  noteRecreation({ driver, name = "" }: BucketIdentity, recreatedAt: string): void {
+    Object.assign(this.bucketByName(driver, name), { recreatedAt });
   }
 
   /** Records that a create has returned a bucket which is not known to be the stack's own. */

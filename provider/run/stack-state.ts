@@ -342,6 +342,25 @@ export class ExportedState {
     return new Set(urns).size === 1 ? urns[0] : undefined;
   }
 
+  /** The bucket or database that a current entry has created under this name through a Driver. */
+  createdBucket(
+    name: string,
+    driverSeed: string,
+  ): { bucketId: string; recreatedAt: string | undefined } | undefined {
+    const { outputs } =
+      this.#entries.find(
+        (entry) =>
+          entry.id === name &&
+          /(dynamic\/cosi|cosi:index):(Bucket|Deployment)$/.test(entry.type) &&
+          stringAt(entry.outputs, "driver", "seed") === driverSeed &&
+          !entry.isPendingDelete &&
+          !isAdopter(entry),
+      ) ?? {};
+    // A secret ID reads as absent. The bundled drivers use the name.
+    const bucketId = stringAt(outputs, "bucketId") ?? stringAt(outputs, "deploymentId") ?? name;
+    return outputs && { bucketId, recreatedAt: stringAt(outputs, "__recreatedAt") ?? undefined };
+  }
+
   /** The resources that have created the bucket or database with this name through a Driver. Adopters do not count. */
   creatorsOfBucket(name: string, driverSeed: string): (StoredPosition & Pick<Entry, "isPendingDelete">)[] {
     return this.#entries.filter(

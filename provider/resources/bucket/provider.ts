@@ -13,6 +13,7 @@ import { check, diff } from "./planning/plan";
 import { withFormerAdoptions } from "./removing/former-adopters";
 import { withDeleteAdvice } from "./removing/rejected-delete";
 import { remove } from "./removing/remove";
+import { withRecreation, withRecreationOf } from "./creating/recreation";
 import { allowResumption } from "./creating/resumption";
 import { keepSettings, restoreKeptSettings } from "./settings/restored-settings";
 import { requireRetainedData } from "./creating/retained-data";
@@ -40,7 +41,7 @@ export function createProvider(ctx: RunContext) {
   const store = bucketGuard(ctx);
 
   async function updateBucket(olds: BucketOutputs, given: BucketInputs, history: BucketHistory) {
-    const news = await withFormerAdoptions(ctx, given, history);
+    const news = withRecreationOf(olds, await withFormerAdoptions(ctx, given, history));
     if (olds.bucketId === null) allowResumption(ctx, news, history);
     const result = await store.write(olds, news, history.options, () =>
       updateInStore(ctx, olds, news, updateWithSettings),
@@ -78,7 +79,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(given, history) {
-      const inputs = await withFormerAdoptions(ctx, given, history);
+      const inputs = await withRecreation(ctx, await withFormerAdoptions(ctx, given, history), history);
       await requireSecretTarget(ctx, history);
       await requireRetainedData(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>

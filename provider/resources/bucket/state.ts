@@ -54,6 +54,8 @@ export interface BucketInputs
   __formerNames?: Record<string, string>;
   /** Only in the inputs of a create or an update, and in the outputs. See `removing/former-adopters.ts`. */
   __formerAdoptions?: readonly FormerAdoption[];
+  /** Only in the outputs. See creating/recreation.ts. */
+  __recreatedAt?: string;
   parameters?: Record<string, string>;
   /** The program marked a parameter as secret. */
   secretParameters?: boolean;

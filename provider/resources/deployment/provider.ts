@@ -14,6 +14,7 @@ import { check, diff } from "../bucket/planning/plan";
 import { withFormerAdoptions } from "../bucket/removing/former-adopters";
 import { withDeleteAdvice } from "../bucket/removing/rejected-delete";
 import { remove } from "../bucket/removing/remove";
+import { withRecreation, withRecreationOf } from "../bucket/creating/recreation";
 import { allowResumption } from "../bucket/creating/resumption";
 import { requireRetainedData } from "../bucket/creating/retained-data";
 import { checked, type BucketInputs, type BucketOutputs } from "../bucket/state";
@@ -48,7 +49,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async create(given, history) {
-      const inputs = await withFormerAdoptions(ctx, given, history);
+      const inputs = await withRecreation(ctx, await withFormerAdoptions(ctx, given, history), history);
       await requireSecretTarget(ctx, history);
       await requireRetainedData(ctx, inputs, history);
       const result = await store.write(undefined, inputs, history.options, () =>
@@ -58,7 +59,7 @@ export function createProvider(ctx: RunContext) {
     },
 
     async update(_id, olds, given, history) {
-      const news = await withFormerAdoptions(ctx, given, history);
+      const news = withRecreationOf(olds, await withFormerAdoptions(ctx, given, history));
       if (olds.bucketId === null) allowResumption(ctx, news, history);
       const result = await store.write(olds, news, history.options, () =>
         updateInStore(ctx, olds, news, (_ctx, current) => {

@@ -87,7 +87,7 @@ export class InvariantChecker {
     stateAfter: readonly StateResource[],
     history: Pick<Run, "retries" | "reverts">,
   ): Promise<{ run: Run; stop: Stop | undefined }> {
-    const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter });
+    const keys = this.keyHistory?.endRun({ stack, command, result, stateAfter, before: this.observation });
     this.runs.push({ name: stack.name, program: stack.program, command, result, keys });
     const secrets = await this.#secrets();
     const keyLocations = this.keyLocations(stack, stateAfter, secrets);

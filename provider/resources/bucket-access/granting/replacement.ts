@@ -49,6 +49,7 @@ export function accountOf(
     times: keyTimesOf(access),
     driver: { reference: access.driver, differsFrom: (other) => isOtherDriver(access.driver, other) },
     buckets: bucketsOf(access),
+    bucketRecreatedAt: ctx.records.bucketByName(access.driver, access.bucketName).recreatedAt,
     component: objects === undefined ? access.parent : undefined,
     // An access for a ServiceAccount can have no Secret.
     secrets: objects?.secretName

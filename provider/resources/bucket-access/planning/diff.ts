@@ -3,6 +3,7 @@ import { identityChanges, isRecreated } from "../../../kubernetes/identity";
 import { warnOfGap } from "../../../keys/messages";
 import { permitEarlyRelease } from "../../../keys/revoke";
 import { isTriggered } from "../../../keys/waiting-key";
+import { isForLostBucket } from "../../../keys/situation";
 import type { RunContext } from "../../../run/context";
 import { identifyAccess } from "../../../run/resource-id";
 import type { DiffStep } from "../../../run/steps";
@@ -41,12 +42,7 @@ export async function diff(
   // before that delete, so the answer is no, and the access is replaced once the new key exists.
   const replacesKey = reason === "program" && !rotates(olds, news) && changesAwaitedKey(olds, news);
   if (replacesKey && !replaces.includes("existingAccount")) replaces.push("existingAccount");
-  if (
-    replaces.length === 0 &&
-    followsRecreatedBucket(ctx, olds) &&
-    !(await isBucketRenamed(ctx, olds.driver, olds.bucketName))
-  )
-    replaces.push("bucketName");
+  if (replaces.length === 0 && (await followsRecreatedBucket(ctx, olds))) replaces.push("bucketName");
   if (losesReplacedBucket(ctx, olds, news)) replaces.push("additionalBuckets");
   if (replaces.length > 0) {
     // Before Pulumi deletes a bucket's resource to replace it, it asks whether to delete the access along with it. If the
@@ -155,15 +151,17 @@ function planReplacement(
 }
 
 /**
- * True if this run has created the access's bucket again under the same name, as `--replace` does for a lost bucket.
+ * True if this run or a failed one has created the access's bucket again under the same name, as `--replace` does.
  * The access's inputs are then unchanged, but some stores have deleted the key's rights with the old bucket, so it
  * needs a new key.
  */
-function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): boolean {
+async function followsRecreatedBucket(ctx: RunContext, olds: AccessOutputs): Promise<boolean> {
   const isGenerated = ctx.accesses.of(olds).hasGeneratedName;
-  return (
-    isGenerated && retainedAccount(olds) === undefined && isCreatedAfterGrant(ctx, olds, olds.bucketName)
-  );
+  if (!isGenerated || retainedAccount(olds) !== undefined) return false;
+  const account = accountOf(ctx, olds);
+  if (isForLostBucket(account.credentials?.key ?? {}, account)) return true;
+  const { driver, bucketName } = olds;
+  return isCreatedAfterGrant(ctx, olds, bucketName) && !(await isBucketRenamed(ctx, driver, bucketName));
 }
 
 /** True if this run has created the bucket after the account was granted. */

@@ -83,6 +83,8 @@ export function publish(ctx: RunContext, bucket: BucketOutputs, { driver }: Buck
     isAdopted: !isOwned(bucket),
     requiresRecord: isUnconfirmed(bucket) && !isNew,
   };
+  if (bucket.__recreatedAt !== undefined)
+    ctx.records.noteRecreation({ ...bucket, driver }, bucket.__recreatedAt);
   if (bucket.bucketId !== null) ctx.bucketRecords.set(driver, bucket.bucketId, record);
   return record;
 }

@@ -1,4 +1,6 @@
 import assert from "node:assert/strict";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
+import { RunContext } from "../../../../provider/run/context";
 import { startLocalPostgres } from "../../../../tools/local/postgres";
 import type { Postgres } from "../../../../tools/local/postgres-access";
 import { copyInstallation } from "../../../../tools/local/postgres-installation";
@@ -85,6 +87,15 @@ export class DatabaseStack {
 
   state(): ReturnType<StackExecutor["state"]> {
     return this.#stack.state();
+  }
+
+  /** A client for fake workloads, whose Pods need the ServiceAccount that this creates. */
+  async client(): Promise<KubernetesClient> {
+    const { issuer } = this.#cluster;
+    await issuer.send("POST", "/api/v1/namespaces/staging/serviceaccounts", {
+      metadata: { name: "default" },
+    });
+    return new RunContext().clusters.connect({ kubeconfig: issuer.plane.kubeconfig });
   }
 
   /** Returns a function that imports the present state. */

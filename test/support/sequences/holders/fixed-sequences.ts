@@ -52,6 +52,15 @@ export const holderSequences: Readonly<Record<string, Case>> = {
     restart-pods; start-pods of=a kind=plain stalls; change-trigger of=a; up-twice`,
     "failed 0, succeeded 0, failed 0, succeeded 0",
   ),
+  "wait once for the Jobs of several leaked keys, and fail the retry of a killed update": staging(
+    `add slot=b app; ${app}; start-pods of=a kind=job; start-pods of=b kind=job; change-trigger of=a; change-trigger of=b; up-twice
+    restart-pods; start-pods of=a kind=job; change-trigger of=a; change-trigger of=b; up-killed after=3`,
+    "failed 0, succeeded 0, killed 1, failed 0, succeeded 0",
+  ),
+  "restart a Recreate Deployment when its lost bucket is created again": staging(
+    `${app}; start-pods of=a kind=recreate; admin-delete slot=a; up-replace slot=a`,
+    "succeeded 0",
+  ),
   "keep a scheduled key for a stalled restart and for a Recreate Deployment, and pass": staging(
     `add slot=a app; set-rotation of=a days=1; up; start-pods of=a kind=plain stalls; wait hours=25; up; wait hours=13; up; repair-pods; up
     start-pods of=a kind=recreate; wait hours=25; up; change-trigger of=a; up`,

@@ -37,6 +37,8 @@ export interface KeyRecord {
   triggerChanged?: boolean;
   rightsLost?: boolean;
   bucketChanged?: boolean;
+  /** Its bucket was lost, and an update has created it again. */
+  bucketRecreated?: boolean;
   accessRemoved?: boolean;
   shortestOverlapHours?: number;
   longestOverlapHours: number;
@@ -63,6 +65,8 @@ export interface KeyEvents {
 export interface OldKey extends Readonly<KeyRecord> {
   readonly lastPublished: number;
 }
+
+type EndedRun = Pick<Run, "stack" | "command" | "result" | "stateAfter" | "before">;
 
 /** The Secret of an access in the state. */
 export function secretOf(
@@ -101,7 +105,7 @@ export class KeyHistory {
     this.#restarts = new Map(available.map((application) => [application, application.restartedAt]));
   }
 
-  endRun(run: Pick<Run, "stack" | "command" | "result" | "stateAfter">): KeyEvents {
+  endRun(run: EndedRun): KeyEvents {
     const { timeline } = this;
     const { stack, stateAfter } = run;
     timeline.observe();
@@ -152,10 +156,7 @@ export class KeyHistory {
       if (owner === stack && !listed.includes(accountOf(login))) this.#stackOf.set(login, undefined);
   }
 
-  #noteRequest(
-    record: KeyRecord,
-    { stack, command, stateAfter }: Pick<Run, "stack" | "command" | "stateAfter">,
-  ): void {
+  #noteRequest(record: KeyRecord, { stack, command, result, stateAfter, before }: EndedRun): void {
     if (command.command === "refresh") return;
     const { place, grantedTo } = record;
     const access = accessAt(stack.program, place);
@@ -183,6 +184,13 @@ export class KeyHistory {
         const bucket = bucketIn(program, slot);
         return bucket && [driverOf(bucket), addressOf(program, bucket, state)];
       });
+    const bucket = bucketIn(stack.program, place.slot);
+    const address = bucket && addressOf(stack.program, bucket, stack.state);
+    const isLost = address !== undefined && !before.buckets.has(address);
+    const isReplaced = command.replace !== undefined && command.role === undefined;
+    record.bucketChanged ||= isLost && isReplaced;
+    record.bucketRecreated ||=
+      isLost && isReplaced && command.replace === place.slot && result.status === "succeeded";
     record.bucketChanged ||= stack.inForce.some(
       (each) => !isDeepStrictEqual(addresses(each, stack.state), addresses(stack.program, stateAfter)),
     );

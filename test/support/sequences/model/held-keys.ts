@@ -109,7 +109,11 @@ function objectionsToKeptKeys(run: Run): { text: string; objection: Objection }[
   }));
 }
 
-function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & Ending): Objection {
+function objectionToEnding(
+  run: Run,
+  { startedAt, holdersBefore }: KeyEvents,
+  key: OldKey & Ending,
+): Objection {
   const { at } = key;
   const users = run.command.ignoresPods ? [] : key.holders;
   const holders = users.filter(({ kind }) => kind !== "keyless");
@@ -173,6 +177,11 @@ function objectionToEnding(run: Run, { startedAt }: KeyEvents, key: OldKey & End
   if (at + 1000 < key.lastPublished + Math.min(catchUpSeconds, waitSeconds) * 1000)
     return `before ${names(holders)} had time to catch up`;
   const isJustReplaced = key.lastPublished >= startedAt && run.stack.inForce.length === 1;
+  // Without a rollout, the waits of all keys pass together.
+  const hasOnlyJobs = holdersBefore.every(({ kind, isLeaving }) => kind === "job" && !isLeaving);
+  const isUndisturbed = isJustReplaced && (run.command.outage ?? run.command.unreachable) === undefined;
+  if (hasOnlyJobs && isUndisturbed && at >= startedAt + 2 * catchUpSeconds * 1000)
+    return "only after the waits for other keys";
   if (
     isFullUpdate(run) &&
     isJustReplaced &&
@@ -194,6 +203,7 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   // An imported state can have an earlier secret of its current account, which is no waiting key.
   if (run.stack.hasImported && !waitingAccounts(run.stateAfter).includes(accountOf(key.login)))
     return undefined;
+  if (key.bucketRecreated === true && isJustReplaced) return "although its bucket was lost";
   // The Secret has a key that the imported state does not know, so nothing proves yet that it lacks this one.
   const isAnnounced = new RegExp(`${accountOf(key.login)} stays valid.*does not have the new key yet`);
   if (hasUnlistedKeyInSecret(run) && isAnnounced.test(run.result.output)) return undefined;
