@@ -20,10 +20,10 @@ describe("the waits of a rotation [DATA-015] [DATA-016]", () => {
     await startPod("job", names);
     const program = (trigger: number) => names.map((name) => app({ rotation: { trigger } }, name));
     const update = (trigger: number) => () => stack.failingUp(program(trigger), options);
-    const [output, seconds] = await withFakePolls(65, idle, update(1));
+    const [output, seconds] = await withFakePolls(100, idle, update(1));
     assert.match(output, /^Pod staging\/job: will lose access within two minutes/m);
     assertCode(errorIn(output), "OldKeyInUse", "Pod staging/job");
-    assert.deepEqual([seconds, ...(await work(...olds))], [130, false, false, false]);
+    assert.deepEqual([seconds, ...(await work(...olds))], [200, false, false, false]);
     assert.deepEqual(await work(...(await Promise.all(names.map((name) => secret(name))))), [
       true,
       true,
