@@ -2,6 +2,7 @@
 import type { KubernetesClient } from "../../provider/kubernetes/client";
 import { ClusterPool, type StackConfig } from "../../provider/kubernetes/cluster-pool";
 import { KubernetesError } from "../../provider/kubernetes/kubernetes-error";
+import { UnservedVersionError } from "../../provider/kubernetes/unserved-version";
 import type { KubernetesKind, KubernetesObject } from "../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../provider/models/objectbucket/kinds";
 import {
@@ -91,7 +92,8 @@ function notTheStacksCluster({ server, clusterUid }: KubernetesClient, recordedU
 async function listObjects(client: KubernetesClient): Promise<ClusterObjects> {
   const list = (kind: KubernetesKind) =>
     client.list(kind, { requiresKind: true }).catch((error: unknown) => {
-      if (!(error instanceof KubernetesError && error.notFound)) throw error;
+      const isMissing = error instanceof KubernetesError && error.notFound;
+      if (!isMissing && !(error instanceof UnservedVersionError)) throw error;
       throw new InputError(
         `The cluster ${client.server} does not serve the kind ${kind.kind} of ${kind.apiVersion}, so it is unknown ` +
           `which buckets are in use. Check its CRDs, or ${otherCluster}.`,

@@ -12,6 +12,15 @@ export function isControlled({ type }: Pick<PlannedStep, "type">): boolean {
   return resourceTypes.get(type)?.controlled !== undefined;
 }
 
+/**
+ * True if the step ends the claim of an AppBucket that changes to a driver. The provider plans that only for the claim's
+ * own bucket, and deletes the claim only if that retains the bucket. `--replace` skips the first of those checks.
+ */
+export function isHandover({ type, op, before, replaceReasons }: PlannedStep): boolean {
+  const wasClaim = !isControlled({ type }) && before?.inputs["mode"] === "controller";
+  return wasClaim && (op === "delete" || replaceReasons.includes("driver"));
+}
+
 /** Translates controller-mode steps to the properties of `Bucket` and `BucketAccess`, so that the same rules apply. */
 export function normalizeSteps(steps: readonly PlannedStep[]): PlannedStep[] {
   return mergeRenames(steps).map((step) => {

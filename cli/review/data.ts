@@ -1,4 +1,4 @@
-import { isControlled } from "./controller";
+import { isControlled, isHandover } from "./controller";
 import { dropsTables } from "./databases";
 import {
   deletedUrns,
@@ -23,7 +23,7 @@ export function dataFindings(steps: readonly PlannedStep[]): Finding[] {
     .filter(({ op }) => op === "delete" || op === "replace")
     .flatMap((step) => {
       const { before } = step;
-      if (before === undefined) return [];
+      if (before === undefined || isHandover(step)) return [];
       const option = retainingOption(before, deleted);
       if (isData(step)) return dataFinding(step, before, option, hasNewOwner, isLeftByAdopter(step, before));
       return isAccess(step) && option === undefined ? sharedBucketFinding(step, before) : [];

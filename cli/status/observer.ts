@@ -3,7 +3,9 @@ import { storeScope, type StoreScope } from "../../provider/driver/call/store-sc
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { observeSecret, type SecretObservation } from "../../provider/keys/observed-secret";
 import type { KubernetesClient } from "../../provider/kubernetes/client";
+import { kindOf } from "../../provider/kubernetes/crd";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
+import { UnservedVersionError } from "../../provider/kubernetes/unserved-version";
 import { objectBucketClaimKind } from "../../provider/models/objectbucket/kinds";
 import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { retainedAccount } from "../../provider/resources/bucket-access/adopting/existing-account";
@@ -20,6 +22,7 @@ import { recordIn } from "../../provider/resources/bucket/checking/lost-record";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
+import { crdsOf } from "../../provider/resources/model-registry";
 import { tryStore } from "../../provider/resources/store/store-presence";
 import { ownersOf, storeOf, type StoredResource } from "../../provider/resources/store/operation-guard";
 import type { Account, WorkloadSecret } from "../../provider/run/access-records";
@@ -48,6 +51,8 @@ import { findEdits } from "./written-entries";
 /** What the store and the cluster have for one access. */
 export interface Observation extends AccessObservation, Pick<TriedKey, "trial"> {
   readonly excessRights?: ExcessRights;
+  /** Set if the cluster no longer serves the API version of its objects in direct mode. */
+  readonly objects?: Unknown | undefined;
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
   /** For each bucket of the access, its ownership record, if that was compared. */
@@ -112,16 +117,35 @@ export class Observer {
     const { entry, secret } = access;
     if (containsHidden([entry.outputs, secret?.entry.outputs]))
       return { ...storeUnknown(encrypted), missingBuckets: encrypted };
-    const [store, inCluster, excessRights] = await Promise.all([
+    const [store, inCluster, excessRights, objects] = await Promise.all([
       access.source === "controller"
         ? this.#inController(access)
         : this.#buckets.run(bucketKeyOf(entry), () => this.#inStore(access)),
       secret && this.#inCluster(this.#accountOf(access), locationOf(secret), access.written),
       this.#classes.excessRights(access),
+      this.#unservedVersion(access),
     ]);
     const tried =
       needsTrial(access, store) && (await this.#trials.try(access, () => this.#apiServerOf(access)));
-    return { ...store, ...tried, excessRights, ...(inCluster && { secret: inCluster }) };
+    return { ...store, ...tried, excessRights, objects, ...(inCluster && { secret: inCluster }) };
+  }
+
+  /** In direct mode, no other check reads the claim or the access. */
+  async #unservedVersion({ entry }: StoredAccess): Promise<Unknown | undefined> {
+    const { objects } = typed<Partial<AccessOutputs>>(entry);
+    if (objects === undefined) return undefined;
+    const kinds = crdsOf(objects.model).map(kindOf);
+    try {
+      const client = await this.#connect(objects.kubernetes);
+      await client.once(`versions of ${objects.model}`, async () => {
+        for (const kind of kinds) await client.requireVersion(kind, { name: "*" });
+      });
+      return undefined;
+    } catch (error) {
+      if (!(error instanceof CosiError)) throw error;
+      // The check of the Secret reports a cluster that cannot be reached.
+      return error instanceof UnservedVersionError ? failed(error) : undefined;
+    }
   }
 
   /** The check of the Secret reports a cluster that cannot be reached. */

@@ -147,6 +147,7 @@ export interface Unchecked {
     | "key"
     | "rights"
     | "class"
+    | "objects"
     | "extras"
     | "other keys"
     | "bucket"

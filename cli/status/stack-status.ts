@@ -159,6 +159,7 @@ function uncheckedOf(access: StoredAccess, observed: Observation | undefined): U
     ["key", observed?.key],
     ["rights", observed?.rights],
     ["class", observed?.excessRights],
+    ["objects", observed?.objects],
     ...(observed?.extras?.unchecked ?? []).map((why): [Unchecked["check"], unknown] => ["extras", why]),
     ["other keys", observed?.untracked],
     ["bucket", observed?.missingBuckets],

@@ -15,6 +15,7 @@ import {
 import { serverId, type ServerFacts } from "./server-facts";
 import { SharedReads } from "./shared-reads";
 import type { ApiRequest, Transport } from "./transport";
+import { ignoreIfAbandoned, UnservedVersionError } from "./unserved-version";
 import { CosiError } from "../util/errors";
 
 /** Identifies the values that earlier releases wrote, so it must not change. */
@@ -55,7 +56,10 @@ const maxGatherMs = 1000;
 /** Enough for 1,000 claims with their accesses, about 5 MB. */
 const maxCachedWrites = 4000;
 
-/** A minimal Kubernetes API client. Failed requests throw {@link KubernetesError}. */
+/**
+ * A minimal Kubernetes API client. Failed requests throw {@link KubernetesError}. A request for a kind that the cluster
+ * serves only in other versions throws {@link UnservedVersionError}, because its 404 says nothing about the object.
+ */
 export class KubernetesClient {
   /** UID of the `kube-system` namespace, or `null` without permission to read it. */
   readonly clusterUid: string | null;
@@ -132,7 +136,7 @@ export class KubernetesClient {
       method: "GET",
       path,
       about: { verb: "get", kind, reference },
-    });
+    }).catch(ignoreIfAbandoned);
     if (response === undefined) return undefined;
     return isCached ? this.#remember(kind, path, asObject(response)) : asObject(response);
   }
@@ -193,7 +197,7 @@ export class KubernetesClient {
     { dryRun = false }: WriteOptions = {},
   ): Promise<KubernetesObject> {
     const { namespace, name } = object.metadata;
-    const response = await this.#transport.send({
+    const response = await this.#send({
       method: "POST",
       path: listPath(kind, namespace),
       query: writeQuery(dryRun),
@@ -252,13 +256,15 @@ export class KubernetesClient {
   }
 
   /** Lists all pages. An unknown kind has no objects. Concurrent identical calls share a list that begins after them. */
-  list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
+  async list(kind: KubernetesKind, options: ListOptions = {}): Promise<readonly KubernetesObject[]> {
     const key = listKey(kind, options);
-    return this.#lists.get(key, async () => {
+    const shared = this.#lists.get(key, async () => {
       const found = await this.#listAll(kind, options);
       this.#lengths.set(key, found.length);
       return found;
     });
+    // Only some of the callers that share a list may have abandoned its version.
+    return (await shared.catch(ignoreIfAbandoned)) ?? [];
   }
 
   /** The number of objects that {@link list} last returned for these arguments, or 0. */
@@ -301,9 +307,15 @@ export class KubernetesClient {
   /** The API versions of the kind's group, such as `apps/v1`. Unlike a CRD, every user may read them by default. */
   async servedVersions(kind: KubernetesKind): Promise<string[]> {
     const [group = ""] = kind.apiVersion.split("/");
-    const about = { verb: "discover", kind, reference: { name: "*" } };
-    const response = await this.#sendUnlessMissing({ method: "GET", path: `/apis/${group}`, about });
-    return listAt(response, "versions").flatMap((version) => stringAt(version, "groupVersion") ?? []);
+    const versions = listAt(await this.#discover(kind, group), "versions");
+    return versions.flatMap((version) => stringAt(version, "groupVersion") ?? []);
+  }
+
+  /** Needs no rights on the kind. @throws UnservedVersionError if the cluster serves it only in other versions. */
+  async requireVersion(kind: KubernetesKind, reference: ObjectReference): Promise<void> {
+    const others = await this.#otherVersions(kind);
+    if (others.length > 0 && !(await this.#serves(kind, kind.apiVersion)))
+      throw new UnservedVersionError(kind, reference, others);
   }
 
   /** Runs a command in a container, without a shell or TTY. */
@@ -385,14 +397,40 @@ export class KubernetesClient {
     return found;
   }
 
-  /** @returns `undefined` if the server responds with 404. */
-  async #sendUnlessMissing(request: ApiRequest): Promise<Readonly<Record<string, unknown>> | undefined> {
+  async #send(request: ApiRequest): Promise<Readonly<Record<string, unknown>>> {
     try {
       return await this.#transport.send(request);
     } catch (error) {
-      if (error instanceof KubernetesError && error.notFound) return undefined;
-      throw error;
+      if (!(error instanceof KubernetesError && error.kindNotFound)) throw error;
+      const { kind, reference } = request.about;
+      const others = await this.#otherVersions(kind);
+      throw others.length === 0 ? error : new UnservedVersionError(kind, reference, others);
     }
+  }
+
+  /** @returns `undefined` if the object, its kind or its namespace does not exist. */
+  #sendUnlessMissing(request: ApiRequest): Promise<Readonly<Record<string, unknown>> | undefined> {
+    return this.#send(request).catch(ignoreIfMissing);
+  }
+
+  /** The kinds of one group can have different versions, so each version is asked for this kind. */
+  async #otherVersions(kind: KubernetesKind): Promise<string[]> {
+    const served: string[] = [];
+    for (const version of await this.servedVersions(kind)) {
+      if (version !== kind.apiVersion && (await this.#serves(kind, version))) served.push(version);
+    }
+    return served;
+  }
+
+  async #serves(kind: KubernetesKind, apiVersion: string): Promise<boolean> {
+    const resources = listAt(await this.#discover(kind, apiVersion), "resources");
+    return resources.some((resource) => stringAt(resource, "name") === kind.plural);
+  }
+
+  /** @param path A group, or one of its versions. */
+  #discover(kind: KubernetesKind, path: string): Promise<unknown> {
+    const about = { verb: "discover", kind, reference: { name: "*" } };
+    return this.#transport.send({ method: "GET", path: `/apis/${path}`, about }).catch(ignoreIfMissing);
   }
 
   #listPage(
@@ -407,7 +445,7 @@ export class KubernetesClient {
       query,
       about: { verb: "list", kind, reference: { namespace, name: "*" } },
     };
-    return requiresKind ? this.#transport.send(request) : this.#sendUnlessMissing(request);
+    return requiresKind ? this.#send(request) : this.#sendUnlessMissing(request);
   }
 
   /** @returns `undefined` if the object does not exist. */
@@ -430,7 +468,7 @@ export class KubernetesClient {
         ...(dryRun ? { dryRun: ["All"] } : {}),
       },
       about: { verb: "delete", kind, reference },
-    });
+    }).catch(ignoreIfAbandoned);
   }
 
   async #patch(
@@ -444,7 +482,7 @@ export class KubernetesClient {
     const path = objectPath(kind, reference);
     // A failed write may still have been applied.
     if (!dryRun) this.#written.delete(path);
-    const response = await this.#transport.send({
+    const response = await this.#send({
       method: "PATCH",
       path: `${path}${subresource}`,
       query: writeQuery(dryRun, fieldManager),
@@ -464,6 +502,11 @@ export class KubernetesClient {
     }
     return object;
   }
+}
+
+function ignoreIfMissing(error: unknown): undefined {
+  if (error instanceof KubernetesError && error.notFound) return undefined;
+  throw error;
 }
 
 async function readClusterUid(client: KubernetesClient): Promise<string | null> {

@@ -31,6 +31,8 @@ export interface KubernetesFailure {
   readonly reason: string;
   /** The server's message or a connection error. Never a body, header or Secret value. */
   readonly detail: string;
+  /** The server does not know the request's path, so it has not looked for an object. */
+  readonly isUnknownPath?: boolean;
   /** From the `Retry-After` header. */
   readonly retryAfterMs?: number;
   readonly origin?: ConnectionOrigin;
@@ -55,6 +57,11 @@ export class KubernetesError extends CosiError {
   /** Only a 404 from the API server counts. One from a proxy does not prove that the object is gone. */
   get notFound(): boolean {
     return this.failure.code === 404 && this.failure.reason === notFoundReason;
+  }
+
+  /** The server does not serve the kind in the requested version. */
+  get kindNotFound(): boolean {
+    return this.notFound && this.failure.isUnknownPath === true;
   }
 
   get namespaceNotFound(): boolean {

@@ -13,6 +13,8 @@ export interface HttpResponse {
 
 /** Go's default 404 body, which an API server returns for an unknown group or version. */
 const unknownPath = "404 page not found";
+/** The message of the Status that it returns instead for some unknown paths. */
+const unknownResource = "the server could not find the requested resource";
 
 /** Returns the JSON object of a successful response, otherwise `undefined`. */
 export function objectOf({ status, text }: HttpResponse): Readonly<Record<string, unknown>> | undefined {
@@ -25,7 +27,7 @@ export function failureOf(
   log: Logger,
   response: HttpResponse,
   kind: KubernetesKind,
-): Pick<KubernetesFailure, "code" | "reason" | "detail" | "retryAfterMs"> {
+): Pick<KubernetesFailure, "code" | "reason" | "detail" | "isUnknownPath" | "retryAfterMs"> {
   const code = response.status;
   const status = tryParseJson(response.text);
   const retryAfterMs = readRetryAfter(response.headers["retry-after"]);
@@ -34,10 +36,17 @@ export function failureOf(
     const message = typeof status["message"] === "string" ? status["message"] : "no message";
     // A denying webhook may omit the reason.
     const reason = typeof status["reason"] === "string" ? status["reason"] : "Unknown";
-    return { ...failure, reason, detail: log.secrets.apply(message) };
+    const isUnknownPath = message.startsWith(unknownResource) && kind.apiVersion.includes("/");
+    return {
+      ...failure,
+      reason,
+      detail: log.secrets.apply(message),
+      ...(isUnknownPath && { isUnknownPath }),
+    };
   }
   if (isUnknownGroup(response, kind)) {
-    return { ...failure, reason: notFoundReason, detail: `the API server does not have ${kind.apiVersion}` };
+    const detail = `the API server does not have ${kind.apiVersion}`;
+    return { ...failure, reason: notFoundReason, detail, isUnknownPath: true };
   }
   return {
     ...failure,

@@ -6,7 +6,7 @@ import { stringAt } from "../kubernetes/fields";
 import type { KubernetesKind } from "../kubernetes/object";
 import type { Aliased } from "./aliased";
 import { rejectMissingAlias } from "./reverted-rename";
-import { rejectSourceChange } from "./app-source";
+import { isHandover, rejectSourceChange } from "./app-source";
 import { checkClusterConflict } from "./cluster-conflict";
 import { withClusterRecord } from "./cluster-record";
 import { withProperties } from "./failed";
@@ -14,6 +14,7 @@ import { hasHidden, providerFileOf } from "./internal-properties";
 import { recordUnusedAliases } from "./late-alias";
 import { checkData } from "./left-data";
 import { PluginLink, type ForwardedCall } from "./plugin-link";
+import { withProgress } from "./progress";
 import { raiseProgramStop } from "./program-stop";
 import { withReplaceWithAdvice } from "./replace-with-advice";
 import { guardNamespace, providerIdInput } from "./replaced-provider";
@@ -25,6 +26,7 @@ import type { RunContext } from "../run/context";
 import { errorForHost } from "./sdk-workarounds";
 import { replacesOnChangesInput, showingChanges } from "./shown-changes";
 import { withUnreachableCluster } from "./unreachable-cluster";
+import { withUnservedVersion } from "./unserved-version";
 
 type ResourceProvider<Inputs, Outputs> = pulumi.dynamic.ResourceProvider<Inputs, Outputs>;
 
@@ -51,7 +53,8 @@ export function hosted<Inputs extends object, Outputs extends object>(
   provider: CompleteProvider<Inputs, Outputs>,
   preservedInputs?: readonly string[],
 ): CompleteProvider<Inputs, Outputs> {
-  const own = inThisProcess(ctx, withUnreachableCluster(ctx, withClusterRecord(ctx, provider)));
+  const guarded = withUnreachableCluster(ctx, withClusterRecord(ctx, withUnservedVersion(ctx, provider)));
+  const own = inThisProcess(ctx, withProgress(ctx, guarded));
   const engine = hostEngineAddress();
   if (engine === undefined) return own;
   return showingChanges(inPluginIfAny(ctx, (link ??= new PluginLink(engine)), own), preservedInputs);
@@ -121,6 +124,8 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         }
         checkClusterConflict(ctx, before, checked);
         const providerId = await guardNamespace(ctx, before, checked, stringAt(olds, providerIdInput));
+        // `diff` plans a replacement, and the engine then checks the new bucket without the claim's inputs.
+        if (isHandover(before, checked)) return { inputs: news };
         await rejectSourceChange(ctx, before, checked);
         ctx.identity.requireSameInstallation(before, checked);
         ctx.identity.recordInputs(checked);

@@ -18,6 +18,7 @@ import { SettingWriters } from "./setting-writers";
 import { BucketRecords, type FormerAdoption } from "./store-records";
 import { OwnershipIndex } from "./ownership";
 import { FormerBuckets } from "./former-buckets";
+import { RunProgress } from "./progress";
 import { StackState } from "./stack-state";
 import { Steps } from "./steps";
 
@@ -36,6 +37,7 @@ export class RunContext {
 
   /** Which resource each call is about, and why the engine makes it. */
   readonly steps = new Steps();
+  readonly progress = new RunProgress();
 
   // The stack and its drivers.
   readonly identity = new StackIdentity();

@@ -43,6 +43,7 @@ export class StackState {
   /** False for a context that Pulumi does not call, which has no stack. */
   exists = false;
   #resources: Promise<unknown[] | undefined> | undefined;
+  #isDestroy: Promise<boolean> | undefined;
   #parsed: readonly [unknown[], ExportedState] | undefined;
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
   readonly #later = new Map<string, Promise<ExportedState | undefined>>();
@@ -83,6 +84,12 @@ export class StackState {
       );
     this.#later.set(key, state);
     return state;
+  }
+
+  /** True if the CLI is known to run `pulumi destroy`. It does not start the CLI. */
+  isDestroy(): Promise<boolean> {
+    if (!this.exists) return Promise.resolve(false);
+    return (this.#isDestroy ??= findRunningCli().then((cli) => cli?.isDestroy === true));
   }
 
   /** The unparsed entries behind {@link read}, with encrypted secrets. It is public only so that tests can replace it. */
@@ -243,6 +250,11 @@ export class ExportedState {
   /** True if a replacement has deleted the resource with this Pulumi ID, and has not created its successor. */
   awaitsReplacement(id: string): boolean {
     return this.#entries.some((entry) => entry.id === id && entry.isPendingReplacement);
+  }
+
+  /** True if an update has created the successor of the entry with this Pulumi ID, and has not deleted that entry. */
+  isSuperseded(id: string): boolean {
+    return this.#entries.some((entry) => entry.id === id && entry.isPendingDelete);
   }
 
   /** True if the resource has the option `replaceWith`. */

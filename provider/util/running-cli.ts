@@ -6,6 +6,7 @@ import { parseArgs, promisify } from "node:util";
 /** The Pulumi CLI that started this process. */
 export interface RunningCli {
   readonly command: string;
+  readonly isDestroy: boolean;
   /** Its `--stack` option. Without one, it works on the selected stack. */
   readonly stack: string | undefined;
   /** The option with which it skips some resources of the stack, if any. */
@@ -25,7 +26,8 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
       if (!/^pulumi([-_]?v?[\d.]+)?$/.test(basename(program))) continue;
       const command = isAbsolute(program) ? program : basename(program);
       const folder = await table.folder(pid).catch(() => undefined);
-      return { command, ...optionsIn(await table.args(pid)), folder };
+      const args = await table.args(pid);
+      return { command, isDestroy: isDestroy(args), ...optionsIn(args), folder };
     }
   } catch {
     // The search has reached another user's process, or the system has no process table that it can read.
@@ -45,6 +47,19 @@ function optionsIn(args: string[]): Pick<RunningCli, "stack" | "skippingOption" 
       ["plan", "strict"].some((name) => name in values) ||
       ["PULUMI_OPTION_PLAN", "PULUMI_OPTION_STRICT", "PULUMI_EXPERIMENTAL"].some((name) => process.env[name]),
   };
+}
+
+/** The CLI's global options that take no value. Before the subcommand, it gives every other option one. */
+const globalSwitch =
+  /^(-[eQ]|--(emoji|fully-qualify-stack-names|disable-integrity-checking|logflow|logtostderr|non-interactive))$/;
+
+/** @param args A command line, starting with the program. */
+export function isDestroy([, ...args]: readonly string[]): boolean {
+  for (let arg = args.shift(); arg !== undefined; arg = args.shift()) {
+    if (!arg.startsWith("-")) return ["destroy", "down", "dn"].includes(arg);
+    if (/^(-.|--[^=]+)$/.test(arg) && !globalSwitch.test(arg)) args.shift();
+  }
+  return false;
 }
 
 interface ProcessTable {

@@ -36,6 +36,8 @@ export const targets: readonly Target[] = [
   guard("provider/keys/holders.ts"),
   guard("provider/keys/situation.ts", "test/provider/keys/holders.test.ts"),
   guard("provider/run/old-keys.ts"),
+  guard("provider/pulumi/progress.ts"),
+  guard("provider/pulumi/unserved-version.ts"),
   decision("provider/kubernetes/shared-reads.ts"),
   guard("provider/keys/periods.ts", "test/provider/keys/holders.test.ts"),
   decision("provider/resources/missing-record/decision.ts"),

@@ -5,6 +5,7 @@ import { withSteps } from "../../pulumi/operations";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { identifyBucket } from "../../run/resource-id";
+import { withHandover } from "../controller/handover";
 import { checkS3Request } from "../driver/s3-requests";
 import { requireSecretTarget } from "../secret-target";
 import { read } from "./lifecycle";
@@ -105,7 +106,10 @@ export function createProvider(ctx: RunContext) {
         });
     },
   });
-  return hosted(ctx, { ...withTypeValidation("Bucket", operations), emptyData: emptyDataOf });
+  return hosted(ctx, {
+    ...withHandover(ctx, withTypeValidation("Bucket", operations)),
+    emptyData: emptyDataOf,
+  });
 }
 
 export const provider = createProvider(processContext);

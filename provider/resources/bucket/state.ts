@@ -112,7 +112,7 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   /** The create failed without effect. The resource is kept only to remove a finalizer. */
   nothingMade?: boolean;
   /**
-   * Set only during a delete: the Kubernetes objects cannot be reached, so their deletion policies count as unknown.
+   * Set only during a delete: the Kubernetes objects cannot be read, so their deletion policies count as unknown.
    */
   objectsUnreachable?: boolean;
   /** New parameters were sent, and the outcome is unknown. */

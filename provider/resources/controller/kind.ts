@@ -182,7 +182,8 @@ export async function requireSource(
   const isClass = source.kind !== model.bucket?.kind;
   let found = await ifAllowed(client.get(source.kind, source));
   if (found === undefined) {
-    await requireServedVersion(client, model, desired);
+    // A StorageClass has another group than its claims.
+    await client.requireVersion(model.kind, desired.metadata);
     if (isClass) found = await waitForClass(ctx.log, client, source, deadline);
   }
   if (found === undefined) {
@@ -200,21 +201,6 @@ export async function requireSource(
   });
   if (problem === undefined) return found;
   throw new CosiError("InvalidArgument", invalidClassMessage(describe(source.kind, source), problem));
-}
-
-/** Explains a 404 that is caused by the API version, and not by a missing object. */
-export async function requireServedVersion(
-  client: KubernetesClient,
-  { kind }: ControlledKind,
-  desired: KubernetesObject,
-): Promise<void> {
-  const served = (await ifAllowed(client.servedVersions(kind))) ?? [];
-  if (served.length === 0 || served.includes(kind.apiVersion)) return;
-  throw new CosiError(
-    "UnusableCrd",
-    `${describe(kind, desired.metadata)} needs ${kind.apiVersion}, but the cluster serves only ${served.join(", ")}. ` +
-      "Use a cluster whose controller serves the required version, or an AppBucket with a driver, which needs no CRDs.",
-  );
 }
 
 /** OS1-087, OBC-007: reads outside the namespace are optional. Returns `null` if the user lacks the permission. */

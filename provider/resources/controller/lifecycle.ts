@@ -13,6 +13,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
 import { stateFormat } from "../../pulumi/state-format";
 import { rejectLateAlias } from "../../pulumi/late-alias";
+import { abandonObjects } from "../../pulumi/unserved-version";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
 import type { RunContext } from "../../run/context";
 import type { Account } from "../../run/access-records";
@@ -44,15 +45,10 @@ import { loginToReplace, notingLogin, repeatedKey, requireOtherKey, type NewKey 
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
-import {
-  ifAllowed,
-  requireServedVersion,
-  requireSource,
-  type ControlledKind,
-  type Observation,
-  type Origin,
-} from "./kind";
+import { ifAllowed, requireSource, type ControlledKind, type Observation, type Origin } from "./kind";
+import { remainsOf } from "./abandoned";
 import { accountOf } from "./account";
+import { handoverRejected, isHandedOver } from "./handover";
 import { Observer } from "./observe";
 import {
   check,
@@ -117,11 +113,13 @@ export function controlledProvider(
         return announceWrittenKey(recordOf(ctx, model, news, history), news, { outs });
       }),
     read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
-    async delete(_id, state, step) {
+    async delete(id, state, step) {
       const record = recordOf(ctx, model, state, step.history);
       await deletingEntry(ctx, { entry: accountOf(ctx, state), step, record }, async () => {
         await requireRights(state, step.history);
-        await lifecycle.delete(state, step);
+        await lifecycle.delete(state, step).catch((error: unknown) => {
+          abandonObjects(ctx, id, error, () => remainsOf(ctx, model, state));
+        });
       });
     },
   });
@@ -283,7 +281,11 @@ class Lifecycle {
     const runPreconditions = async () => {
       for (const uid of [state.uid, state.claimUid]) await accesses.ofReplacedObject(uid)?.precondition?.();
     };
-    if (state.retiredAccounts !== undefined) await runPreconditions();
+    if (state.retiredAccounts !== undefined) {
+      // No Pod is waited for or restarted for keys that cannot be revoked.
+      await client.requireVersion(model.kind, { namespace: state.namespace, name: state.objectName });
+      await runPreconditions();
+    }
     await revokeWaitingKeys(this.ctx, call, this.#revoker(observer, state));
     const object = await this.#findOwned(client, state);
     if (object === undefined) return;
@@ -372,6 +374,8 @@ class Lifecycle {
     const isProtected = [state, history.inputs ?? state].some(({ protectData }) => protectData !== false);
     const isReplaced = hasBucket && planned !== undefined && isProtected;
     const decision = decideDeletion(gatherFacts(this.ctx, subject, { live, isReplaced }));
+    if (decision.action !== "retain" && (await isHandedOver(this.ctx, state)))
+      throw handoverRejected(model.kind, state, model.bucket.moveAdvice(state, state).retain);
     if (decision.action === "reject")
       throw deletionRejected(model, state, decision.reason, controllerPolicy(live), "the change");
     if (decision.action === "delete" && hasBucket)
@@ -473,7 +477,6 @@ class Lifecycle {
     const { client, warnings } = observer;
     const name = describe(model.kind, desired.metadata);
     if (inputs.adopt === true) {
-      await requireServedVersion(client, model, desired);
       throw new CosiError(
         "ObjectMissing",
         `Cannot adopt ${name}: it does not exist. Correct the name or remove adopt.`,

@@ -340,6 +340,14 @@ async function uninstall(ctx: RunContext, client: KubernetesClient, props: CrdOu
   const owned = managedCrds(props).filter(({ metadata }) => props.created.includes(metadata.name));
   for (const crd of owned) {
     const kind = kindOf(crd);
+    const found = await client.get(customResourceDefinitionKind, crd.metadata);
+    // A list cannot show the objects of another version, and deleting the CRD would delete them.
+    if (found !== undefined && problemOf(crd, found) !== undefined) {
+      const text =
+        "is no longer the CRD that this stack has installed, so removeCrds deletes none of the model's CRDs.";
+      ctx.log.warn(customResourceDefinitionKind.kind, crd.metadata.name, text);
+      return;
+    }
     const [left] = await client.list(kind, { limit: 1 });
     if (left === undefined) continue;
     throw new RejectedError(

@@ -180,6 +180,8 @@ export function dataObjectProvider<
         ctx.log.warn(name, pathOf(props), text);
         return {};
       }
+      // This comes first, because the object cannot be written again if its owner cannot be read.
+      const ofOwner = (await kind.hooks?.(props)?.detectDrift?.()) ?? [];
       if (found.metadata.deletionTimestamp !== undefined) {
         ctx.log.warn(
           name,
@@ -187,8 +189,7 @@ export function dataObjectProvider<
           "is being deleted; `pulumi up` writes it again with the same content",
         );
       }
-      const drift = [...driftOf(format, found, props), ...(kind.driftOf?.(found) ?? [])];
-      drift.push(...((await kind.hooks?.(props)?.detectDrift?.()) ?? []));
+      const drift = [...driftOf(format, found, props), ...(kind.driftOf?.(found) ?? []), ...ofOwner];
       const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
         id,

@@ -103,7 +103,7 @@ interface BucketCodes {
   BucketNameInUse: never;
   /** The driver already has a bucket of this name. Use another name, or adopt the bucket as the message describes. */
   BucketAlreadyExists: never;
-  /** The source of an existing `AppBucket` cannot change. Revert it. To migrate, declare a second `AppBucket` and copy the data. If it has never received a bucket, remove it in one update, and add it again in the next. */
+  /** The source of an existing `AppBucket` can change only from a class to a `driver`, with its own bucket in `existingBucketId`. Revert any other change. To migrate, declare a second `AppBucket` and copy the data. If it has never received a bucket, remove it in one update, and add it again in the next. */
   SourceChanged: never;
   /** The source of the `AppBucket` cannot provide this input. Remove the input, or use a source that the message names. */
   UnsupportedBySource: never;
@@ -219,7 +219,7 @@ interface KubernetesCodes {
   InstallationRenamed: never;
   /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */
   ControllerConflict: never;
-  /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. */
+  /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. To remove resources whose version is no longer served, set the `PULUMI_COSI_VERSION_GONE` that the message gives. */
   UnusableCrd: never;
 }
 

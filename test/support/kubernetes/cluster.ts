@@ -9,6 +9,7 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
+import { abandoningVersion } from "../../../provider/kubernetes/unserved-version";
 import { kindsOf as kindsOf202002 } from "../../../provider/models/cosi-2020-02/kinds";
 import { kindsOf } from "../../../provider/models/cosi-2020-07/kinds";
 import { defaultGroup, kindsOf as kindsOfDeployment } from "../../../provider/models/deployment/kinds";
@@ -128,12 +129,16 @@ export class Cluster {
   async textOfAllButSecrets(): Promise<Record<string, string>> {
     const entries = [...objectStorageKinds, ...objectKinds202007, ...deploymentKinds, ...otherKinds].map(
       async (kind) =>
-        [`${kind.kind} of ${kind.apiVersion}`, JSON.stringify(await this.client.list(kind))] as const,
+        [`${kind.kind} of ${kind.apiVersion}`, JSON.stringify(await this.#listIfServed(kind))] as const,
     );
     // The other 2020-02 kinds share their names with the 2020-07 kinds.
-    const contents = await this.client.list(kinds202002.bucketContent);
+    const contents = await this.#listIfServed(kinds202002.bucketContent);
     const text = JSON.stringify(contents.map(withoutIdentity));
     return { ...Object.fromEntries(await Promise.all(entries)), "BucketContent of cosi.io/v1alpha1": text };
+  }
+
+  #listIfServed(kind: KubernetesKind): Promise<readonly KubernetesObject[]> {
+    return abandoningVersion(kind.apiVersion, () => this.client.list(kind));
   }
 
   /** UID and version of every object that the package could write, by kind and name; any write changes it. */

@@ -94,6 +94,9 @@ export class Deployment {
         return Promise.resolve(() => Promise.resolve());
       });
     }
+    // The engine asks which dependents a replacement of each target would delete. They are all targets already.
+    if (this.options.targets !== undefined && program === undefined)
+      for (const urn of this.#withDependents()) await this.#replacedWith(urn);
     await this.#deleteRemaining();
   }
 
@@ -116,12 +119,18 @@ export class Deployment {
     }
   }
 
-  /** Deletes the old entries that the program did not register, dependents first. */
-  async #deleteRemaining(): Promise<void> {
+  /** The URNs of the targets and of everything that depends on them. */
+  #withDependents(): Set<string> {
     const targeted = new Set<string>();
     for (const { urn, dependencies } of this.state) {
       if (this.#isTarget(urn) || dependencies.some((each) => targeted.has(each))) targeted.add(urn);
     }
+    return targeted;
+  }
+
+  /** Deletes the old entries that the program did not register, dependents first. */
+  async #deleteRemaining(): Promise<void> {
+    const targeted = this.#withDependents();
     for (const old of inDeleteOrder(this.#olds.filter(({ urn }) => targeted.has(urn)))) {
       const isSuperseded = this.#news.some(({ urn }) => urn === old.urn);
       this.#show(old.isPendingDelete ? "delete-replaced" : "delete", old);

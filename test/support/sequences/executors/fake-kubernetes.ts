@@ -2,6 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ClusterPool } from "../../../../provider/kubernetes/cluster-pool";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import type { KubernetesKind, KubernetesObject } from "../../../../provider/kubernetes/object";
+import { errorText } from "../../../../provider/util/error-text";
 import { isRecord } from "../../../../provider/util/values";
 import { wire, type Properties } from "../../lifecycle";
 import type { ProviderOf } from "./deployment";
@@ -9,7 +10,7 @@ import type { ProviderOf } from "./deployment";
 /**
  * A fake of `@pulumi/kubernetes` for custom resources. Like the real one, it merges into an existing object, deletes
  * by name, and fails if a finalizer remains. It sends merge patches instead of server-side applies, and a refresh
- * notices only that an object is gone. An explicit provider only returns its settings: objects go to the shell's cluster.
+ * notices only that an object is gone. So is, for both, an object whose version is not served. An explicit provider only returns its settings: objects go to the shell's cluster.
  */
 export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
   async function apply(inputs: Properties, former: unknown): Promise<Properties> {
@@ -45,7 +46,11 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
     update: (_id, olds, news) => apply(news, olds["__inputs"]),
     async read(_id, olds) {
       if (isProvider(olds)) return { inputs: {}, outputs: olds };
-      const live = await (await clusters.connect({})).get(kindOf(olds), (olds as KubernetesObject).metadata);
+      const live = await (
+        await clusters.connect({})
+      )
+        .get(kindOf(olds), (olds as KubernetesObject).metadata)
+        .catch(unlessUnserved);
       return live && { inputs: {}, outputs: wire({ ...live, __inputs: olds["__inputs"] }) };
     },
     async delete(outputs, id = "") {
@@ -58,12 +63,19 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
       });
       const [kind, { metadata }] = [kindOf(outputs), outputs as KubernetesObject];
       // The server returns a deleted StorageClass like a terminating object.
-      if (client && !(await client.delete(kind, metadata)) && (await client.get(kind, metadata)))
+      const isDeleted = await client?.delete(kind, metadata).catch(unlessUnserved);
+      if (isDeleted === false && (await client?.get(kind, metadata)))
         throw new Error(
           `timed out waiting for the deletion of ${id}: finalizers might be preventing deletion`,
         );
     },
   };
+}
+
+/** The client is that of the built package, so its error classes differ from those of the sources. */
+function unlessUnserved(error: unknown): undefined {
+  if (errorText(error).startsWith("[UnusableCrd]")) return undefined;
+  throw error;
 }
 
 function isProvider(properties: Properties): boolean {

@@ -113,6 +113,7 @@ export async function simulatedExecutor({
     };
     ctx.state.mayFollowPlan = () => Promise.resolve(false);
     ctx.state.skippingOption = () => Promise.resolve(invocation.targets && "--target");
+    ctx.state.isDestroy = () => Promise.resolve(invocation.command === "destroy");
     let running: ProgramRun | undefined;
     const restoreListeners = onUnhandledRejection((error) => {
       if (running === undefined) throw error;

@@ -90,6 +90,10 @@ export class FakeApiServer implements Cluster {
   }
 
   answer({ method, path, query, body }: Omit<ApiRequest, "about">): Reply {
+    // Every group has only the version that the package uses.
+    const [, discovered] = /^\/apis\/([^/]+)$/.exec(path) ?? [];
+    if (discovered !== undefined)
+      return { status: 200, body: { versions: [{ groupVersion: `${discovered}/v1alpha1` }] } };
     const [matched, group = "", namespace = "", plural, name, subresource] = route.exec(path) ?? [];
     if (matched === undefined) throw new Error(`The fake API server cannot ${method} ${path}.`);
     if (plural === undefined) return { status: 200, body: { metadata: { name: namespace, uid: namespace } } };
