@@ -180,7 +180,12 @@ describe("the custom resource definitions", function () {
       const versions = definitionOf(kind).spec.versions.map((version) => ({ ...version, name: "v1alpha2" }));
       await createForeign(kind, { versions });
     }
-    while ((await client.servedVersions(bucketClassKind)).length === 0) await pause(100);
+    const isDiscovered = (kind: typeof bucketClassKind) =>
+      client.requireVersion(kind, { name: "*" }).then(
+        () => false,
+        () => true,
+      );
+    while (!(await isDiscovered(bucketClassKind)) || !(await isDiscovered(bucketClaimKind))) await pause(100);
     for (const adopt of [false, true])
       await assert.rejects(claim(adopt), errorWith("UnusableCrd", /v1alpha1, but .* only \S+v1alpha2/));
   });
