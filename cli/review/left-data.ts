@@ -1,9 +1,10 @@
 // The moves that the stack's configuration `cosi:leaveData` accepts, so that the user does not confirm them twice.
 import type { LeaveData } from "../../provider/util/leave-data";
-import { readRecord } from "../../provider/util/values";
 import type { Finding } from "./finding";
+import { existingId } from "./ownership";
 import type { PlannedStep } from "./preview";
 import { dataId, declaredUrn, isData, nameOfUrn } from "./resources";
+import { hiddenOrValue } from "./values";
 
 /** Omits the findings about data that is left for its configured successor. A finding about a deletion always stays. */
 export function withoutConfiguredMoves(
@@ -15,7 +16,8 @@ export function withoutConfiguredMoves(
   const declared = new Set(data.flatMap(successorNames));
   const moves = data.filter((step) => {
     const { op, before } = step;
-    const successors = op === "replace" ? new Set(successorNames(step)) : declared;
+    const own = () => steps.filter((each) => declaredUrn(each) === declaredUrn(step));
+    const successors = op === "replace" ? new Set(own().flatMap(successorNames)) : declared;
     const names = [dataId(step), before?.outputs["name"], before?.outputs["bucketName"]];
     return before !== undefined && leaveData.successorsOf(names).some((name) => successors.has(name));
   });
@@ -31,7 +33,19 @@ export function withoutConfiguredMoves(
 /** The names of a resource of the program, and of the data that it requests. */
 function successorNames(step: PlannedStep): unknown[] {
   if (step.after === undefined) return [];
-  const { name, spec } = step.after.inputs;
-  const firstName = step.before?.inputs["logicalName"];
-  return [nameOfUrn(declaredUrn(step)), firstName, name, readRecord(spec)["bucketName"]];
+  const { inputs } = step.after;
+  // A preview does not know the name of a new claim's bucket. The claim's other resources have it.
+  const ofClaim = [
+    "requestedBucketName",
+    "spec.bucketName",
+    "storageClass.parameters.bucketName",
+    "storageClass.parameters.bucketID",
+  ];
+  return [
+    nameOfUrn(declaredUrn(step)),
+    step.before?.inputs["logicalName"],
+    ...(isData(step) ? [inputs["name"], existingId(step.after)] : []),
+    ...(step.type.endsWith("Claim") ? [inputs["bucketName"]] : []),
+    ...ofClaim.map((path) => hiddenOrValue(inputs, path)),
+  ];
 }

@@ -6,6 +6,7 @@ import { rejectedAtAddress } from "../../provider/resources/bucket-access/checki
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { modelNamed } from "../../provider/resources/model-registry";
+import { LeaveData } from "../../provider/util/leave-data";
 import { isDataType } from "../review/resources";
 import { findingsOfClass } from "./class-rights";
 import { findingsOfExtras } from "./extras";
@@ -93,7 +94,10 @@ function missingBucketAdvice(declarations: readonly Entry[], noun: string): stri
   const edit = advice?.isExistingIdOfClass
     ? `give the claim another class or ${noun}`
     : `set ${advice?.existingId ?? propertyName(driver, "existingBucketId")} to another ${noun}`;
-  return `This stack has only adopted it, ${restore} Otherwise ${edit}, or remove the resource, and run \`pulumi up\`.`;
+  // An update does not look for an adopted bucket, so it would stop the switch.
+  const { bucketId, name, logicalName } = adopted;
+  const permit = new LeaveData().advice(bucketId ?? name, logicalName, "Before a switch").text;
+  return `This stack has only adopted it, ${restore} Otherwise ${edit}, or remove the resource, and run \`pulumi up\`. ${permit}`;
 }
 
 function ofKey(access: StoredAccess, { key, trial }: Observation): Finding[] {

@@ -12,7 +12,7 @@ import {
 } from "../kubernetes/custom-resource";
 import { snapshotClass, type DeletionArgs } from "./bucket-object";
 import type { BucketClassValues } from "./class-object";
-import type { Source } from "./source";
+import type { Source, StaticSource } from "./source";
 
 export interface ClaimParts {
   readonly kind: KubernetesKind;
@@ -48,7 +48,8 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
   // A static claim has no deletion policy.
   const programPolicy =
     "existing" in source ? undefined : (args.deletionPolicy ?? source.bucketClass.deletionPolicy);
-  const programClaim = "existing" in source ? undefined : declaredClaim(scope, parts, source.bucketClass);
+  const programClaim =
+    "existing" in source ? staticClaim(scope, source) : declaredClaim(scope, parts, source.bucketClass);
   const guard = guardName(scope, kind, {
     namespace,
     warnings,
@@ -66,17 +67,28 @@ export function writeClaim(scope: ObjectScope, parts: ClaimParts): ClaimObject {
   return { object, claim, namespace: namespaceOf(object, namespace) };
 }
 
-/** A promise, so that the guard gets no dependencies. An output that fails reports its error elsewhere. */
+/** An output that fails reports its error elsewhere. */
+function valueOf<Input>(input: Input): Promise<pulumi.Unwrap<Input> | undefined> {
+  return resolveInput(input).then(
+    ({ value }) => value,
+    () => undefined,
+  );
+}
+
+async function staticClaim(
+  { installation }: ObjectScope,
+  source: StaticSource<unknown>,
+): Promise<ProgramClaim> {
+  const [name, id] = await Promise.all([valueOf(source.object.name), valueOf(source.existingId)]);
+  return { model: installation.model, existing: { name, id } };
+}
+
+/** A promise, so that the guard gets no dependencies. */
 async function declaredClaim(
   { installation }: ObjectScope,
   { spec, bucketName }: ClaimParts,
   bucketClass: BucketClassValues,
 ): Promise<ProgramClaim> {
-  const valueOf = <Input>(input: Input) =>
-    resolveInput(input).then(
-      ({ value }) => value,
-      () => undefined,
-    );
   const [className, protocols, name, copy] = await Promise.all([
     valueOf(bucketClass.className),
     valueOf(spec["protocols"] as pulumi.Input<string[]> | undefined),

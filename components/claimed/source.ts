@@ -35,6 +35,8 @@ interface SourceBase {
 /** A static Bucket object, and the resource that has adopted its bucket. */
 export interface StaticSource<Bucket> extends SourceBase {
   readonly existing: Bucket;
+  /** The ID that it adopts. Unlike its output, a preview knows it before the create. */
+  readonly existingId: pulumi.Output<string>;
   readonly object: BucketObjectReference;
   readonly driverName: pulumi.Output<string>;
 }
@@ -105,6 +107,7 @@ export function resolveSource<Bucket>(scope: ObjectScope, args: SourceArgs<Bucke
     driver,
     driverName: lookup.driverName,
     object: { name, uid: lookup.id.apply((id) => id.slice(0, id.indexOf("/"))) },
+    existingId: bucketId,
     existing: args.adopt(bucketId, { driver, parameters: lookup.parameters.apply((known) => known ?? {}) }),
   };
 }

@@ -128,7 +128,14 @@ export class Deployment extends ComponentResource {
       { ...bucketArgs, driver, existingDeploymentId, deploymentClassName: className },
       { parent: this, dependsOn: [object], ...ignoreChangesFor(scope, sameNames("parameters")) },
     );
-    this.source = { resource: this, driver, driverName, object: reference, existing };
+    this.source = {
+      resource: this,
+      driver,
+      driverName,
+      object: reference,
+      existing,
+      existingId: existingDeploymentId,
+    };
     this.deploymentId = publish(existing.deploymentId);
     this.registerOutputs({ deploymentName: this.deploymentName, deploymentId: this.deploymentId });
   }

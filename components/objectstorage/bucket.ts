@@ -183,7 +183,15 @@ export class Bucket extends ComponentResource {
           ...ignoreChangesFor(scope, sameNames("parameters", "protectData", "settings")),
         },
       );
-    this.source = driver && existing && { resource: this, driver, driverName, object: reference, existing };
+    this.source = driver &&
+      existing && {
+        resource: this,
+        driver,
+        driverName,
+        object: reference,
+        existing,
+        existingId: existingBucketId,
+      };
     this.bucketId = publish(existing?.bucketId ?? existingBucketId);
     this.registerOutputs({ bucketName: this.bucketName, bucketId: this.bucketId });
   }

@@ -133,7 +133,9 @@ function inThisProcess<Inputs extends object, Outputs extends object>(
         if (inputs === undefined) return result;
         const moves =
           outline && !result.failures?.length
-            ? await checkData(ctx, outline, provider.emptyData?.({ ...checked, ...inputs }), notes)
+            ? await checkData(ctx, outline, provider.emptyData?.({ ...checked, ...inputs }), notes, () =>
+                provider.emptyData?.(before),
+              )
             : {};
         const stored = {
           ...providerId,

@@ -3,6 +3,7 @@
 import type { RunContext } from "../run/context";
 import { returnByRename, unusedAliasesInput } from "../util/alias-option";
 import { CosiError, withCode, step, type Step } from "../util/errors";
+import { thisStackOnly } from "../util/leave-data";
 import { belowStack, childUrn, isOwnComponentUrn, splitUrn } from "../util/type-token";
 import { readRecord, readString } from "../util/values";
 import type { Aliased } from "./aliased";
@@ -80,7 +81,7 @@ export async function rejectLateAlias(
     const text =
       `The alias "${suspected.alias}" of "${suspected.urn}" may have had no effect. That could not be checked, because ` +
       `${ctx.state.failure}. If an earlier update created that resource without the alias, it has another ${noun}, which ` +
-      `started empty. To return to the data in ${id}, first save anything written since. Then ${adoption}. Finally, run pulumi up.`;
+      `started empty. To return to the data in ${id}, first save anything written since. Then ${adoption}. ${thisStackOnly} Finally, run pulumi up.`;
     ctx.log.warn(noun, id, withCode("DataLeftBehind", text));
     return;
   }
@@ -92,6 +93,7 @@ export async function rejectLateAlias(
       `ignores it. The resource has another ${noun}, which started empty, and the data is still in ${id}.`,
     toReturnByRename(late.urn, late.alias),
     `To adopt the ${noun} instead, ${adoption}.`,
+    thisStackOnly,
     ctx.moves.leaveData.advice(id, successor),
   ]);
 }

@@ -58,7 +58,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     // The aliases are known only after the SDK's constructor has run.
     let constructed: ((resource: pulumi.Resource) => void) | undefined;
     const namesNewData = generatesDataName(type, props);
-    const holdsData = namesNewData || type === "Bucket" || type === "Deployment";
+    const holdsData =
+      namesNewData || type === "Bucket" || type === "Deployment" || props["programClaim"] !== undefined;
     const isOfAccess = opts?.parent !== undefined && isAppAccessType(typeToken(opts.parent));
     const aliased = (holdsData || isOfAccess || ("owner" in props && "resource" in props)) && {
       aliased: new Promise<pulumi.Resource>((resolve) => (constructed = resolve)).then((resource) =>

@@ -2,6 +2,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Parameters } from "../pulumi/secret-input";
 import { step, type Message } from "../util/errors";
+import { thisStackOnly } from "../util/leave-data";
 import { sameValue, isRecord, containsUnknown, isUnknown } from "../util/values";
 import { modelNamed } from "./model-registry";
 import { currentReference, isOtherDriver, sameReference } from "./driver/driver-reference";
@@ -118,7 +119,7 @@ export function validateContractChange(
   failures.add(
     "driver",
     `now has the contract ${driver.contract}, but ${what} was created with ${before.contract}, which has incompatible ids. ` +
-      `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.`,
+      `Keep this Driver on ${before.contract}, add a second Driver with ${driver.contract}, and ${there}.${isAccess ? "" : ` ${thisStackOnly}`}`,
   );
 }
 

@@ -1,6 +1,6 @@
 import type { KubernetesTarget } from "../kubernetes/target";
 import { LeaveData } from "../util/leave-data";
-import { sha256 } from "../util/values";
+import { isUnknown, sha256 } from "../util/values";
 
 export interface SecretName {
   /** Absent if it is that of the data's claim, or not known yet. */
@@ -21,6 +21,10 @@ export interface Outline {
   readonly declared: string;
   /** The URNs of the data with an alias that is not known yet. One that is itself not known is empty. */
   readonly withUnknownAlias?: readonly string[];
+  /** The URNs of the resources that adopt data whose ID is secret or not known yet. */
+  readonly withUnknownId?: readonly string[];
+  /** The URNs of the data with the option `transforms`, which can add an alias that only the engine sees. */
+  readonly withTransforms?: readonly string[];
   /** It is declared after the program's first resources, for example in an `apply`, or in a component package. */
   readonly isLate?: boolean;
   /** The plugin has declared it, and sees its consumers only when they are registered. */
@@ -33,10 +37,14 @@ export interface Outline {
   readonly secrets: readonly SecretName[];
 }
 
-/** What a resource would get from its create, if that is a new, empty bucket or database. */
+/** Whether the data that a resource names exists already. `maybe`: it is adopted if it exists, and else created. */
+export type Existence = "yes" | "maybe";
+
+/** The bucket or database that a resource would get from its create. It is new and empty, unless it has `isExisting`. */
 export interface EmptyData {
   readonly noun: "bucket" | "database";
-  /** The name that it requests from the store, if that is known in advance. */
+  readonly isExisting?: Existence | undefined;
+  /** The name that it requests from the store, if that is known in advance, or the ID that it adopts. */
   readonly name?: string | null | undefined;
   /** The seed of its Driver, if the name is only valid there. */
   readonly seed?: string;
@@ -67,11 +75,16 @@ export interface MoveNotes {
   readonly isLate?: true;
   /** The plugin has created it while the state had undeclared data, and its consumers may not have been checked. */
   readonly isUnchecked?: true;
-  /** The names of the data that was left for it on purpose. An update may return to that data. */
+  /** The names of the data that it has had before, or that was left for it on purpose. It may return to that data. */
   readonly left?: readonly string[];
+  /** The IDs of its last data that a replacement was to delete. That can fail, so it may adopt such data, but not name it. */
+  readonly discarded?: readonly string[];
 }
 
 const fingerprintLength = 10;
+
+/** A scratch bucket can be replaced any number of times. */
+const maxDiscarded = 5;
 
 /**
  * Stands for a resource's URN, a resource's name or the ID of adopted data in {@link Outline.declared}. It is short,
@@ -87,7 +100,8 @@ export class DataMoves {
   readonly #lists = new Set<string>();
   readonly #declared = new Set<string>();
   readonly #leftFor = new Map<string, readonly string[]>();
-  readonly #left = new Set<string>();
+  readonly #discardedBy = new Map<string, readonly string[]>();
+  readonly #withUnknownId = new Set<string>();
   readonly #unchecked = new Map<string, NewData>();
   #hasCreated = false;
 
@@ -106,16 +120,41 @@ export class DataMoves {
   }
 
   /** Call before the `check` of a resource with data. @param notes Those in its state. */
-  record({ urns, leaveData, declared }: Outline, { left }: MoveNotes): void {
+  record({ urns, leaveData, declared }: Outline, { left = [], discarded = [] }: MoveNotes): void {
     if (leaveData !== undefined) this.#leaveData = new LeaveData(leaveData);
     if (!this.#lists.has(declared))
       for (let at = 0; at < declared.length; at += fingerprintLength)
         this.#declared.add(declared.slice(at, at + fingerprintLength));
     this.#lists.add(declared);
     this.declare(urns);
-    if (left === undefined) return;
-    this.#leftFor.set(urns[0] ?? "", left);
-    for (const name of left) this.#left.add(name);
+    this.recordLeft(urns[0] ?? "", left);
+    this.recordDiscarded(urns[0] ?? "", discarded);
+  }
+
+  /** Records the IDs of data that a resource has had, and that its policy deletes. */
+  recordDiscarded(urn: string, ids: readonly string[]): void {
+    this.#discardedBy.set(keyOf(urn), [...new Set([...this.discardedBy(urn), ...ids])].slice(-maxDiscarded));
+  }
+
+  discardedBy(urn: string): readonly string[] {
+    return this.#discardedBy.get(keyOf(urn)) ?? [];
+  }
+
+  /** Records the names of data that a resource has had, and that stays in the store. */
+  recordLeft(urn: string, names: readonly unknown[]): void {
+    const known = names.filter((name) => typeof name === "string");
+    this.#leftFor.set(keyOf(urn), [...new Set([...this.leftFor(urn), ...known])]);
+  }
+
+  /** Records the ID that the `check` of a new adopter has received. Its outline may lack it. */
+  declareAdopted(urn: string, id: string): void {
+    if (isUnknown(id)) this.#withUnknownId.add(urn);
+    else this.#declared.add(fingerprint("id", id));
+  }
+
+  /** The new adopters whose `check` had no ID yet. */
+  get withUnknownId(): readonly string[] {
+    return [...this.#withUnknownId];
   }
 
   /** Records a resource of the program by its URN and its aliases. */
@@ -135,13 +174,13 @@ export class DataMoves {
     return this.#declared.has(fingerprint(kind, value));
   }
 
-  /** True if an earlier update has left the data with this name on purpose, so that the data exists. */
-  wasLeft(name: unknown): boolean {
-    return typeof name === "string" && this.#left.has(name);
-  }
-
-  /** The data that earlier updates have left for a resource. The second `check` of a replacement has no state. */
+  /** The data that a resource has had before. The second `check` of a replacement has no state. */
   leftFor(urn: string): readonly string[] {
-    return this.#leftFor.get(urn) ?? [];
+    return this.#leftFor.get(keyOf(urn)) ?? [];
   }
+}
+
+/** The inputs of a core resource do not show whether it has the type of the plugin. */
+function keyOf(urn: string): string {
+  return urn.replace(/pulumi-nodejs:dynamic\/cosi:(?=(Bucket|Deployment)::)/, "cosi:index:");
 }

@@ -7,7 +7,7 @@ import type { ClaimIdentity, ResourceRecord, ResourceRecords } from "./resource-
 /** A bucket that a claim had before it was replaced. This is a stored format. */
 export interface FormerBucket {
   readonly name: string;
-  /** A digest of the claim's inputs at that time. */
+  /** A digest of the claim's inputs at that time. Empty for an existing bucket, to which only its ID leads back. */
   readonly inputs: string;
   /** The name of its class. Absent before 0.12.0. */
   readonly className?: string;
@@ -34,6 +34,8 @@ const maxRemembered = 5;
 export class FormerBuckets {
   readonly #claims = new Map<ResourceRecord | string, { buckets: FormerBucket[]; deleted?: string }>();
 
+  readonly #adopted = new Map<ResourceRecord | string, FormerBucket>();
+
   constructor(
     private readonly records: ResourceRecords,
     private readonly log: Logger,
@@ -55,13 +57,20 @@ export class FormerBuckets {
         ? undefined
         : { name, inputs: digestOf(claim), ...(claim.bucketClass && { className: claim.bucketClass.name }) };
     // The record follows an alias. Only a claim whose policy is in the program has one.
-    this.#claims.set(this.records.ofClaim(claim) ?? claim.resource, {
-      buckets: [...(own ? [own] : []), ...earlier.filter((each) => each.name !== name)].slice(
-        0,
-        maxRemembered,
-      ),
+    const key = this.records.ofClaim(claim) ?? claim.resource;
+    const latest = own ?? this.#adopted.get(key);
+    // A bucket that the claim has created and then adopted keeps the entry that leads back to it.
+    const others = earlier.filter((each) => each.name !== latest?.name || (!own && each.inputs !== ""));
+    this.#claims.set(key, {
+      buckets: [...(latest ? [latest] : []), ...others].slice(0, maxRemembered),
       ...(call === "delete" && own && { deleted: own.inputs }),
     });
+  }
+
+  /** Records the existing bucket of a claim in the state. Call it before {@link record}. */
+  recordAdopted(claim: ReplaceableClaim, id: string): void {
+    const bucket = { name: id, inputs: "", ...(claim.bucketClass && { className: claim.bucketClass.name }) };
+    this.#adopted.set(this.records.ofClaim(claim) ?? claim.resource, bucket);
   }
 
   /**
@@ -112,19 +121,14 @@ export class FormerBuckets {
     return undefined;
   }
 
-  /**
-   * Call when the program removes `bucketName`. That keeps the bucket, even if it is the revert of adding the name.
-   *
-   * @returns False if the claim had no other bucket.
-   */
-  warnOfKeptName(claim: ReplaceableClaim, current: string, buckets: readonly FormerBucket[] = []): boolean {
+  /** The bucket that a claim with these inputs had before its present one, if any. */
+  previous(
+    claim: ReplaceableClaim,
+    current: string,
+    buckets: readonly FormerBucket[] = [],
+  ): string | undefined {
     const name = formerBucketOf(claim, buckets);
-    if (name === undefined || name === current) return false;
-    const text =
-      `keeps the bucket ${current}, because removing bucketName keeps the name. ` +
-      `To return to its previous bucket, set bucketName: "${name}".`;
-    this.log.warn(claim.kind, pathOf(claim), text);
-    return true;
+    return name === current ? undefined : name;
   }
 
   #of(resource: string) {

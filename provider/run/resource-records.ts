@@ -2,6 +2,7 @@ import type { KubernetesTarget } from "../kubernetes/target";
 import { observedPolicy, type ObservedPolicy } from "../deletion/decision";
 import { belowStack, childUrn, dynamicPrefix, isOwnComponentUrn } from "../util/type-token";
 import { digest, isUnknown } from "../util/values";
+import type { Existence } from "./data-moves";
 import { identifyBucket, type DriverResource } from "./resource-id";
 import type { StackState } from "./stack-state";
 import { isNew, type History, type Steps } from "./steps";
@@ -29,8 +30,10 @@ export interface ClaimChange {
   readonly keepsBucket?: boolean;
 }
 
-/** A claim with a class, as the program declares it. The fields that a preview does not know are absent. */
+/** A claim, as the program declares it. The fields that a preview does not know are absent. */
 export interface DeclaredClaim {
+  /** Only a claim for a static Bucket has it: the name of that object, and the ID of its bucket. */
+  readonly existing?: { readonly name?: string | undefined; readonly id?: string | undefined };
   readonly className?: string | undefined;
   readonly protocols?: readonly string[] | undefined;
   /** The name that the program chose for its bucket. */
@@ -39,14 +42,18 @@ export interface DeclaredClaim {
   readonly bucketClass?: object | undefined;
 }
 
-/** A change of the program that gives a claim a new, empty bucket. */
+/** A change of the program that gives a claim another bucket. */
 export interface ClaimWithNewData {
+  /** The claim's URN in the program, below the stack. */
+  readonly urn: string;
   /** Names the claim. */
   readonly subject: string;
   /** The inputs that have changed. */
   readonly causes: readonly string[];
-  /** The name of the new bucket, unless it is generated. */
+  /** The name of the new bucket, unless it is generated, or the ID of an existing one. */
   readonly name: string | undefined;
+  /** Absent if the bucket is new and empty. */
+  readonly isExisting?: Existence | undefined;
   /** The claim's name in the program, followed by its name in the state. */
   readonly resourceNames: readonly [string, string];
 }
@@ -123,8 +130,9 @@ export class ResourceRecords {
   }
 
   /** Records the object and the class of a claim. Call it after {@link declareClaim}. */
-  declareNextClaim(next: NonNullable<Entry["next"]>): void {
-    this.#at(next.resource).next = next;
+  declareNextClaim(next: NonNullable<Entry["next"]>, stored: ClaimIdentity = {}): void {
+    const record = Object.assign(this.#at(next.resource), { next });
+    if (stored.name !== undefined) this.#records.set(claimKey(stored), record);
   }
 
   /** Records the program's `protectData` for a claim's binding. */
@@ -154,7 +162,7 @@ export class ResourceRecords {
     return this.#claimChanges.get(kind + claimKey(stored));
   }
 
-  /** Records, for the `diff` of its bucket, that the program gives a claim in the state a new, empty bucket. */
+  /** Records, for the `diff` of its bucket, that the program gives a claim in the state another bucket. */
   planNewData(kind: string, stored: ClaimIdentity, change: ClaimWithNewData): void {
     this.#claimsWithNewData.set(kind + claimKey(stored), change);
   }

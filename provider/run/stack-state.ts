@@ -16,7 +16,7 @@ import {
   isOwnDynamicType,
   isSameKubernetesProvider,
 } from "../util/type-token";
-import { isRecord, readRecord } from "../util/values";
+import { isRecord, readList, readRecord } from "../util/values";
 import { DataGraph } from "./stored-data";
 
 const exportTimeoutMs = 120_000;
@@ -169,6 +169,8 @@ interface Entry extends StoredPosition {
   /** `<URN>::<ID>` of its provider. */
   readonly provider: string;
   readonly dependencies: readonly unknown[];
+  /** The dependencies whose outputs are in its inputs. `undefined` if the state does not say which these are. */
+  readonly sources: readonly unknown[] | undefined;
   /** Its successor exists, and the next update deletes it. */
   readonly isPendingDelete: boolean;
   /** It is already deleted, and its successor has not been created. */
@@ -255,6 +257,16 @@ export class ExportedState {
   /** True if an update has created the successor of the entry with this Pulumi ID, and has not deleted that entry. */
   isSuperseded(id: string): boolean {
     return this.#entries.some((entry) => entry.id === id && entry.isPendingDelete);
+  }
+
+  /** The Pulumi IDs of the entries that have replaced the one with this ID, if that still awaits its delete. */
+  successorsOf(id: string): (string | null)[] {
+    const urns = this.#entries
+      .filter((entry) => entry.id === id && entry.isPendingDelete)
+      .map(({ urn }) => urn);
+    return this.#entries
+      .filter((entry) => urns.includes(entry.urn) && entry.id !== id)
+      .map((entry) => entry.id);
   }
 
   /** True if the resource has the option `replaceWith`. */
@@ -538,6 +550,7 @@ export function resourceUrnOf({ urn, parent, type }: StoredPosition): string {
 
 function parseEntry(resource: unknown): Entry {
   const entry = readRecord(resource);
+  const byProperty = entry["propertyDependencies"];
   return {
     urn: stringAt(entry, "urn") ?? "",
     parent: stringAt(entry, "parent") ?? "",
@@ -546,6 +559,7 @@ function parseEntry(resource: unknown): Entry {
     created: stringAt(entry, "created"),
     provider: stringAt(entry, "provider") ?? "",
     dependencies: listAt(entry, "dependencies"),
+    sources: isRecord(byProperty) ? Object.values(byProperty).flatMap(readList) : undefined,
     isPendingDelete: entry["delete"] === true,
     isPendingReplacement: entry["pendingReplacement"] === true,
     retainOnDelete: entry["retainOnDelete"] === true,

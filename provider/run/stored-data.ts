@@ -13,6 +13,8 @@ export interface DataEntry {
   readonly parent: string;
   readonly type: string;
   readonly dependencies: readonly unknown[];
+  /** The dependencies whose outputs are in its inputs, if the state says which these are. */
+  readonly sources: readonly unknown[] | undefined;
   readonly retainOnDelete: boolean;
   readonly inputs: Readonly<Record<string, unknown>>;
   readonly outputs: Readonly<Record<string, unknown>>;
@@ -59,7 +61,10 @@ export class DataGraph {
     const owners = new Map(entries.map((entry) => [entry.urn, ownerOf(entry)]));
     this.#parents = new Map(entries.map(({ urn, parent }) => [belowStack(urn), parent]));
     for (const [urn, own] of Map.groupBy(entries, ownerOf)) {
-      const dependencies = own.flatMap((entry) => entry.dependencies);
+      const dependencies = own
+        // A component's children show what it uses. A mere `dependsOn` shows no use.
+        .filter((entry) => own.length === 1 || belowStack(entry.urn) !== urn)
+        .flatMap((entry) => entry.sources ?? entry.dependencies);
       this.#dependencies.set(urn, new Set(dependencies.flatMap((each) => owners.get(String(each)) ?? [])));
       const data = own.find(({ type }) => dataType.test(type));
       const notes = readRecord(own.map(({ inputs }) => inputs[moveNotesInput]).find(Boolean));
@@ -82,7 +87,7 @@ export class DataGraph {
     return this.#data.has(urn);
   }
 
-  /** The data that a resource depends on, directly or through accesses. @param urns Its URN and its aliases. */
+  /** The data whose outputs a resource takes, directly or through accesses. @param urns Its URN and its aliases. */
   usedBy(urns: readonly string[]): StoredData[] {
     const reached = new Set(urns.flatMap((urn) => [...(this.#dependencies.get(urn) ?? [])]));
     // The iteration includes the URNs that it adds.

@@ -43,14 +43,14 @@ export class LeaveData {
     return [...this.#successors].filter(([, name]) => successor.includes(name)).map(([old]) => old);
   }
 
-  /** The sentence with the command that accepts a move. */
-  advice(old: string, successor: string): Step {
+  /** The sentence with the command that accepts a move. @param lead Its words up to the first comma. */
+  advice(old: string, successor: string, lead = "To leave the data on purpose"): Step {
     const reset = this.#isMalformed
       ? `remove the present value, which is not a map, with \`pulumi config rm ${leaveDataKey}\`. Then `
       : "";
     // Without `--plaintext`, the CLI rejects a generated name as a possible secret if the key contains a word such as "pass".
     const command = `pulumi config set --path ${shellWord(`${leaveDataKey}[${JSON.stringify(old)}]`)} ${shellWord(successor)} --plaintext`;
-    return step(`To leave the data on purpose, ${reset}run \`${command}\`.`, {
+    return step(`${lead}, ${reset}run \`${command}\`.`, {
       do: "leaveData",
       old,
       successor,

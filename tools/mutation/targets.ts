@@ -45,6 +45,7 @@ export const targets: readonly Target[] = [
   decision("drivers/common/calls/resumption.ts"),
   { ...guard("provider/contracts/resumption.ts"), tests: ["test/drivers/common/calls/resumption.test.ts"] },
   guard("provider/pulumi/left-data.ts"),
+  { ...guard("provider/pulumi/move-error.ts"), tests: [ownTest("provider/pulumi/left-data.ts")] },
   guard("provider/pulumi/inputs/missing-outputs.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
   guard("provider/resources/bucket/removing/skipped-users.ts"),

@@ -27,7 +27,7 @@ import {
 import { bucketObjectDrift, deleteBucketObject, writeBucketObject } from "./bucket-object";
 import { requireNoForeignAccess } from "./claim-accesses";
 import type { ClaimedApi } from "./claimed-api";
-import { planNewData } from "./declared-claim";
+import { planNewData, settleKeptName } from "./declared-claim";
 import { isUnbound, requireNoOtherBucket, requireUnusedName } from "./named-bucket";
 import { clearReservation, requireBindable, reserveBucket } from "./static-binding";
 import { bucketStatus, claimStatus, claimStatusFields } from "./status";
@@ -185,8 +185,8 @@ export function bindingProvider<Own extends object>(
     },
 
     async diff(_id, olds, news) {
+      await planNewData(ctx, kind.apiOf(olds), olds, replaceable);
       recordBucket("diff", olds);
-      planNewData(ctx, kind.apiOf(olds), olds, replaceable);
       const replaces = identityChanges<BindingInputs>(olds, news, ["claim", "existingBucketName"]);
       // The whole class is unknown if Pulumi deletes the source of one field first, such as that of its policy.
       if (!isUnknown(news.bucketClass) && !sameValue(olds.bucketClass?.name, news.bucketClass?.name))
@@ -204,13 +204,11 @@ export function bindingProvider<Own extends object>(
         ctx.records.planClaimChange(kinds.claim.kind, claim, { inputs: [nameInput] });
       }
       const isUnnamed = kind.requestedName?.(olds) !== undefined && kind.requestedName(news) === undefined;
-      // The update stores the removal, so that only one run warns.
-      const hasWarned =
-        isUnnamed &&
-        replaces.length === 0 &&
-        ctx.formerBuckets.warnOfKeptName(replaceable(olds), olds.bucketName, olds.formerBuckets);
+      // The update stores the removal, so that only one run has to accept it.
+      const hasStayed =
+        isUnnamed && replaces.length === 0 && settleKeptName(ctx, kind.apiOf(olds), olds, replaceable(olds));
       const isChanged =
-        hasWarned ||
+        hasStayed ||
         isRecreated(olds.claim, news.claim) ||
         !sameValue(olds.owner, news.owner) ||
         becomesRetained(olds.bucketClass?.deletionPolicy, news.bucketClass?.deletionPolicy);

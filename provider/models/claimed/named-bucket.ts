@@ -3,6 +3,7 @@ import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { step } from "../../util/errors";
+import { thisStackOnly } from "../../util/leave-data";
 import { readStringMap } from "../../util/values";
 import type { BindingInputs } from "./binding-state";
 import type { ClaimedApi } from "./claimed-api";
@@ -72,6 +73,6 @@ export async function requireNoOtherBucket(
   throw new RejectedError(
     "ClaimImmutable",
     `${describe(kinds.claim, claim.metadata)} already has ${describe(kinds.bucket, { name: bucketName })}, which is ` +
-      `not in the state. Set bucketName to ${JSON.stringify(bucketName)} and run \`pulumi up\` before you change it.`,
+      `not in the state. Set bucketName to ${JSON.stringify(bucketName)} and run \`pulumi up\` before you change it. ${thisStackOnly}`,
   );
 }

@@ -162,6 +162,7 @@ export function recordBucket(
   olds: ClaimOutputs,
 ): void {
   const name = id.isExisting || id.uid === "" ? undefined : id.bucket;
+  if (id.isExisting) ctx.formerBuckets.recordAdopted(replaceable(olds), id.bucket);
   ctx.formerBuckets.record(call, replaceable(olds), name, olds.formerBuckets);
 }
 

@@ -198,7 +198,7 @@ export function createProvider(ctx: RunContext) {
       if (replaces.length === 0 && !known.isExisting) predictParameters(ctx, known.bucket, olds, news);
       const change = { inputs: replaces, keepsBucket: asksForSameBucket(known, olds, news) };
       ctx.records.planClaimChange(objectBucketClaimKind.kind, olds, change);
-      if (replaces.length > 0) planNewData(ctx, known, olds, news, replaces);
+      if (replaces.length > 0) planNewData(ctx, olds, news, replaces);
       const compared = [
         "owner",
         // An adopted claim's metadata is not written.

@@ -20,8 +20,10 @@ const { setImmediate: nextTurn } = timers;
 interface Wave {
   readonly isLate: boolean;
   readonly ended: Promise<Peek>;
-  declared?: Promise<Pick<Outline, "declared" | "withUnknownAlias">>;
+  declared?: Promise<Declared>;
 }
+
+type Declared = Pick<Outline, "declared" | "withUnknownAlias" | "withUnknownId" | "withTransforms">;
 
 interface SecretInputs {
   readonly namespace: pulumi.Input<string> | undefined;
@@ -35,11 +37,15 @@ class Program {
   readonly #urns = new UrnResolver();
   /** The resources with data, and the ID of the data that each adopts. */
   readonly #data = new Map<pulumi.Resource, unknown>();
+  /** Those of them that only ever adopt. The ID of any other one may prove to be absent. */
+  readonly #adopters = new WeakSet<pulumi.Resource>();
   /** The resources that take the outputs of each of this package's. */
   readonly #users = new Map<pulumi.Resource, Set<pulumi.Resource>>();
   /** The other components whose outputs each resource takes. */
   readonly #usedComponents = new WeakMap<pulumi.Resource, pulumi.Resource[]>();
   readonly #parents = new WeakSet<pulumi.Resource>();
+  /** The resources that have the option `transforms`, or inherit it. */
+  readonly #transformed = new WeakSet<pulumi.Resource>();
   readonly #secrets = new Map<pulumi.Resource, SecretInputs[]>();
   #wave: Wave | undefined;
   #isLate: boolean;
@@ -53,6 +59,8 @@ class Program {
     this.#currentWave();
     this.#urns.record(resource, opts);
     if (opts.parent !== undefined) this.#parents.add(opts.parent);
+    if (opts.transforms?.length || (opts.parent && this.#transformed.has(opts.parent)))
+      this.#transformed.add(resource);
     if (this.#data.size === 0) return undefined;
     const sources = sourcesOf(props).map(ownerOf);
     for (const source of sources.filter(isOwn))
@@ -64,8 +72,10 @@ class Program {
     return undefined;
   };
 
-  addData(resource: pulumi.Resource, adoptedId: unknown): void {
-    this.#data.set(ownerOf(resource), adoptedId);
+  addData(resource: pulumi.Resource, adoptedId: unknown, { isAdopter }: { isAdopter: boolean }): void {
+    const owner = ownerOf(resource);
+    this.#data.set(owner, adoptedId ?? this.#data.get(owner));
+    if (isAdopter) this.#adopters.add(owner);
     for (let above = placementOf(resource).parent; above !== undefined; above = placementOf(above).parent)
       observeResources(this.observe, above);
   }
@@ -133,12 +143,17 @@ class Program {
     };
   }
 
-  async #declared(peek: Peek): Promise<Pick<Outline, "declared" | "withUnknownAlias">> {
+  async #declared(peek: Peek): Promise<Declared> {
     const withUnknownAlias: string[] = [];
+    const withUnknownId: string[] = [];
+    const withTransforms: string[] = [];
     const all = await Promise.all(
       [...this.#data].map(async ([data, adopted]) => {
         const [urns, id] = await Promise.all([this.#urns.urnsOf(data, peek), peek(adopted)]);
-        if (urns.includes(undefined)) withUnknownAlias.push(urns[0] ?? "");
+        const own = urns[0] ?? "";
+        if (urns.includes(undefined)) withUnknownAlias.push(own);
+        if (typeof id !== "string" && this.#adopters.has(data)) withUnknownId.push(own);
+        if (this.#transformed.has(data)) withTransforms.push(own);
         return [
           ...urns.map((urn) => urn && fingerprint("urn", urn)),
           fingerprint("name", splitUrn(urns[0] ?? "::")[1]),
@@ -146,7 +161,7 @@ class Program {
         ];
       }),
     );
-    return { declared: all.flat().join(""), withUnknownAlias };
+    return { declared: all.flat().join(""), withUnknownAlias, withUnknownId, withTransforms };
   }
 }
 
@@ -229,14 +244,17 @@ export function outlineInput({ type, props, holdsData }: OwnResource): {
 } {
   const program = currentProgram();
   let resolve: ((resource: pulumi.Resource) => void) | undefined;
-  const isFirst = holdsData && props["objects"] === undefined;
+  const { namespace, name, spec, objects, existingBucketId, existingDeploymentId } = readRecord(props);
+  const adoptedId = existingBucketId ?? existingDeploymentId;
+  // The bucket of a claim always has a name. That of a static Bucket has none, and no resource precedes it.
+  const isAdopter = adoptedId !== undefined && name === undefined;
+  const isFirst = holdsData && (objects === undefined || isAdopter);
   const input = isFirst ? { outline: program.outlineOf(new Promise((done) => (resolve = done))) } : {};
-  const { namespace, name, spec, existingBucketId, existingDeploymentId } = readRecord(props);
   const secret = type === "Secret" ? name : readRecord(spec)["credentialsSecretName"];
   return {
     input,
     constructed(resource) {
-      if (holdsData) program.addData(resource, existingBucketId ?? existingDeploymentId);
+      if (holdsData) program.addData(resource, adoptedId, { isAdopter });
       if (secret !== undefined)
         program.addSecret(resource, {
           namespace,

@@ -20,6 +20,7 @@ import {
 import { CosiError, withCode, revert, step } from "../../util/errors";
 import { rejectEmptyReplacement } from "../../pulumi/left-data";
 import type { EmptyData } from "../../run/data-moves";
+import { thisStackOnly } from "../../util/leave-data";
 import { describeUrn, isAppAccessUrn, isAppBucketUrn, splitUrn } from "../../util/type-token";
 import { containsUnknown, isUnknown, sameValue } from "../../util/values";
 import { announceDueChange } from "../../keys/due-change";
@@ -331,6 +332,7 @@ function planClaimReplacement(
   const { resource } = ctx.steps.of<ControlledInputs>(identifyControlled(olds)).inputs ?? news;
   const { bucketName = "", bucketId = bucketName } = olds;
   rejectEmptyReplacement(ctx, {
+    urn: resource,
     subject: describeUrn(resource),
     noun: "bucket",
     causes: changed.map((path) => path.replace(/^spec\./, "")),
@@ -397,7 +399,7 @@ function adviceToTakeData({ retain, reuse }: MoveAdvice, policy: ObservedPolicy)
       : "";
   return (
     `To take the data along instead, leave protectData on, and ask your platform team to ${retain}.${rights} ` +
-    `Then run \`pulumi refresh\`, and repeat the update. To use the bucket after the move, ${reuse}.`
+    `Then run \`pulumi refresh\`, and repeat the update. To use the bucket after the move, ${reuse}. ${thisStackOnly}`
   );
 }
 

@@ -28,6 +28,6 @@ export function rejectRenamedDatabase(olds: BucketOutputs, news: BucketInputs): 
   throw new CosiError(
     "DataProtected",
     `databaseName differs from the existing database ${olds.name}, which cannot be renamed. Remove ` +
-      `databaseName, or set it to ${JSON.stringify(olds.name)}. For a new database, declare a second AppDatabase.`,
+      `databaseName, or set it to ${JSON.stringify(olds.name)} for this stack only. For a new database, declare a second AppDatabase.`,
   );
 }

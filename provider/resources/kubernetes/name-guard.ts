@@ -1,7 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { rejectModeChange } from "../../kubernetes/mode";
 import { DynamicResource, type DeepInput } from "../../pulumi/resource";
-import { isRecord, isUnknown, sameValue, secretValues, withoutNulls } from "../../util/values";
+import { isRecord, isUnknown, sameValue, secretValues, unknownValue, withoutNulls } from "../../util/values";
 import { afterRemovingClaim } from "../../util/leave-data";
 import { stateFormat } from "../../pulumi/state-format";
 import { isMoved } from "../../kubernetes/cluster-move";
@@ -53,7 +53,7 @@ export interface NameGuardArgs {
   told?: DeepInput<Record<string, string>> | undefined;
   /** For a claim: the program's policy for its bucket. `check` records it for this run; it is not stored. */
   programPolicy?: pulumi.Input<string> | undefined;
-  /** For a claim with a class: what replaces it. `check` records it for this run; it is not stored. */
+  /** For a claim: what replaces it. `check` records it for this run; it is not stored. */
   programClaim?: Promise<ProgramClaim> | undefined;
   /** For an access: the program's grant. `check` records it for this run; it is not stored. */
   programGrant?: pulumi.Inputs | undefined;
@@ -158,7 +158,7 @@ export function createProvider(ctx: RunContext) {
       const news = keepNamed(olds, given);
       if (programClaim !== undefined) {
         const { namespace = "", name } = news;
-        ctx.records.declareNextClaim({ ...programClaim, namespace, name, resource: given.resource });
+        ctx.records.declareNextClaim({ ...programClaim, namespace, name, resource: given.resource }, olds);
       }
       if (news.conflictingSidecar !== undefined) {
         const key = `${news.kind.apiVersion}/${news.namespace ?? ""}`;
@@ -188,7 +188,10 @@ export function createProvider(ctx: RunContext) {
       const noun = kind.kind === "BucketClaim" ? "bucket" : "database";
       if (adoption === undefined) return undefined;
       const later = (id: string, name = id) => afterRemovingClaim(adoption(id, name));
-      return { noun, name: claim?.bucketName, namespace, cluster, adoption: later };
+      const data = { noun, namespace, cluster, adoption: later } as const;
+      if (claim?.existing === undefined) return { ...data, name: claim?.bucketName };
+      // A preview leaves the decision about an unknown ID to the update.
+      return { ...data, name: claim.existing.id ?? unknownValue, isExisting: "yes" };
     },
 
     diff(_id, olds, news) {

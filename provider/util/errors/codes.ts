@@ -91,7 +91,7 @@ interface DriverCodes {
 interface BucketCodes {
   /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
   DataProtected: never;
-  /** The update would move an application from its bucket or database to a new, empty one. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. */
+  /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. */
   DataLeftBehind: never;
   /** A renamed resource was removed and is declared again, so no state has the default name of its Secret. [Set the name](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
   NameRequired: never;

@@ -14,7 +14,8 @@ const disposable = { driver, deletionPolicy: "Delete", settings: { emptyOnDelete
 const owner = declare("Bucket", "owner", { ...disposable, name: "photos" });
 const other = declare("Bucket", "other", { driver, name: "videos" });
 const app = adopters["an AppBucket"];
-const failingDelete = (at: number) => ({ stepFault: { at, on: "delete" } });
+const moving = { leaveData: { photos: "videos", orders: "ledger" } };
+const failingDelete = (at: number) => ({ ...moving, stepFault: { at, on: "delete" } });
 const retained = /bucket photos: is retained, although its policy is "Delete"/;
 
 describe("an update that removes a bucket's owner and moves its adopter, on fake servers [DATA-016]", () => {
@@ -29,7 +30,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
   /** What the review says about the owner's bucket. */
   async function predicted(program: readonly Declaration[]): Promise<string | undefined> {
     let preview = "";
-    await up(program, { previewOnly: true, onPreview: (json) => (preview = json) });
+    await up(program, { ...moving, previewOnly: true, onPreview: (json) => (preview = json) });
     return /: bucket photos is (deleted|retained)/.exec((await reviewOf(["-"], preview)).out)?.[1];
   }
 
@@ -39,7 +40,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
 
       it("retains the bucket, as the review predicts", async () => {
         assert.equal(await predicted([other, ...adopter("videos")]), "retained");
-        assert.match(await up([other, ...adopter("videos")]), retained);
+        assert.match(await up([other, ...adopter("videos")], moving), retained);
         assert.deepEqual(await objects(), seedObjects);
       });
 
@@ -57,7 +58,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
       });
 
       it("is not mistaken for a removal of the owner in a later update, which deletes the bucket", async () => {
-        await up([...adopter("videos"), owner, other]);
+        await up([...adopter("videos"), owner, other], moving);
         assert.equal(await predicted([other, ...adopter("videos")]), "deleted");
         await up([other, ...adopter("videos")]);
         assert.deepEqual(await store().buckets(), ["videos"]);
@@ -77,7 +78,7 @@ describe("an update that removes a bucket's owner and moves its adopter, on fake
 
   it("lets a later owner delete the retained bucket", async () => {
     await deploy(app("photos"));
-    await up([other, ...app("videos")]);
+    await up([other, ...app("videos")], moving);
     const heir = declare("Bucket", "heir", { ...disposable, name: "photos", protectData: false });
     await up([other, ...app("videos"), heir]);
     assert.equal(await predicted([other, ...app("videos")]), "deleted");

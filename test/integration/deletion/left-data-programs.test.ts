@@ -152,9 +152,24 @@ new k8s.core.v1.ConfigMap("web", { metadata: { namespace: "staging", name: "web"
         assert.match(await stack.fail(["preview"]), /\[DataLeftBehind\] AppBucketAccess reader would move/);
       });
 
+      it("takes a mere dependsOn in the state for no use of a bucket", async () => {
+        const program = (name: string, bucket: string) => ({
+          [name]: { type: "cosi:AppBucket", properties: { namespace, driver: "${store.reference}" } },
+          web: {
+            type: "kubernetes:core/v1:ConfigMap",
+            properties: { metadata: { namespace, name: "web" }, data: { bucket } },
+            options: { dependsOn: [`\${${name}}`] },
+          },
+        });
+        write(program("photos", "none"));
+        await stack.succeed(quick);
+        write(program("logs", "${logs.bucketName}"));
+        await stack.succeed(["preview"]);
+      });
+
       it("stops the rename of a core bucket at its access, until the configuration has the move", async () => {
-        const program = (name: string) => ({
-          [name]: { type: "cosi:Bucket", properties: { driver: "${store.reference}" } },
+        const program = (name: string, args = {}) => ({
+          [name]: { type: "cosi:Bucket", properties: { driver: "${store.reference}", ...args } },
           key: { type: "cosi:BucketAccess", properties: { bucket: `\${${name}.reference}` } },
         });
         write(program("photos"));
@@ -163,6 +178,13 @@ new k8s.core.v1.ConfigMap("web", { metadata: { namespace: "staging", name: "web"
         await runPrintedCommand(stack, await stack.fail(["preview"]));
         await stack.succeed(quick);
         assert.equal((await store().buckets()).length, 2);
+
+        const [photos = ""] = (await store().buckets()).filter((name) => name.startsWith("photos"));
+        await store().createBucket("theirs");
+        write(program("pictures", { existingBucketId: "theirs" }));
+        assert.match(await stack.fail(["preview"]), /\[DataLeftBehind\] .* to the existing bucket theirs/);
+        write(program("pictures", { existingBucketId: photos }));
+        await stack.succeed(["preview"]);
       });
     });
   });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { assertCode } from "../../support/errors";
+import { printedMove } from "../../support/leave-data";
 import { useMemoryStack } from "../../support/memory-stack";
 import { seedObjects } from "../../support/sequences/stores/test-store";
 
@@ -86,7 +87,7 @@ describe("renames and the exported state, with a simulated engine and fake serve
     });
   }
 
-  it("needs no configuration to switch to a copy of another Driver, or to go back [DATA-019]", async () => {
+  it("needs configuration to switch to a copy of another Driver, but none to go back [DATA-019]", async () => {
     const other = { $resource: "other" };
     const program = (args: object) => [
       { type: "Driver", name: "other", args: { command: ["cosi-driver-s3"] } },
@@ -96,7 +97,8 @@ describe("renames and the exported state, with a simulated engine and fake serve
     const used = async () => (await secrets()).get("staging/photos")?.["BUCKET_NAME"];
     await up(program({ driver }));
     const original = await used();
-    await up(program({ driver: other, existingBucketId: { $resource: "copy", output: "bucketId" } }));
+    const moved = program({ driver: other, existingBucketId: { $resource: "copy", output: "bucketId" } });
+    await up(moved, { leaveData: printedMove(await failingUp(moved)) });
     assert.equal(await used(), "copy");
     await up(program({ driver }));
     assert.equal(await used(), original);

@@ -3,6 +3,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { accessesIn, rowOf, runStatus, useLongLivedStatusDrivers } from "../../support/cli/status";
 import { withEnvironment } from "../../support/environment";
+import { printedMove } from "../../support/leave-data";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("pulumi-cosi status of buckets and entries, on MinIO and an API server with a simulated engine", () => {
@@ -168,15 +169,13 @@ describe("pulumi-cosi status of buckets and entries, on MinIO and an API server 
     for (const name of ["theirs", "other"]) await admin().createBucket(name);
     await up(photos({ existingBucketId: "theirs" }));
     await admin().deleteBucket("theirs");
-    assert.match(
-      await expect("1 bucket missing"),
-      /Have its owner restore it\. Otherwise set existingBucketId to another/,
-    );
+    const advice = await expect("1 bucket missing");
+    assert.match(advice, /Have its owner restore it\. Otherwise set existingBucketId to another/);
     await admin().createBucket("theirs");
     await expect("0 ok");
 
     await admin().deleteBucket("theirs");
-    await up(photos({ existingBucketId: "other" }));
+    await up(photos({ existingBucketId: "other" }), { leaveData: printedMove(advice) });
     await expect("0 ok");
     await admin().deleteBucket("other");
     await up([]);

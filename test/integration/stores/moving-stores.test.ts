@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { startLocalPostgres } from "../../../tools/local/postgres";
 import { assertCode } from "../../support/errors";
+import { printedMove } from "../../support/leave-data";
 import { queryAs, refusedLogin } from "../../support/drivers/postgres-query";
 import { borrowCluster } from "../../support/kubernetes/borrowed-cluster";
 import type {
@@ -118,7 +119,7 @@ describe("moving an application to another store [DATA-015]", function () {
   it("keeps the old key until the rollout succeeds, and a revert returns to the objects", async () => {
     const [original, moved] = [withCopy(appBucket("minio")), withCopy(appBucket("garage", adoptsCopy))];
     const key = await deploy(original);
-    await failingUp(moved, failingRollout);
+    await failingUp(moved, { ...failingRollout, leaveData: printedMove(await failingUp(moved)) });
     await assertReads(minio, key);
     await up(moved);
     await assertOnlyKeyIn(garage);
@@ -207,7 +208,7 @@ describe("moving an application to another store [DATA-015]", function () {
     const login = async () => (await cluster.secrets()).get("staging/photos") ?? {};
     await up(program("old"));
     const old = await login();
-    await failingUp(moved, failingRollout);
+    await failingUp(moved, { ...failingRollout, leaveData: printedMove(await failingUp(moved)) });
     await queryAs(old, "CREATE TABLE photos AS SELECT 'old' AS server");
     await up(moved);
     await assert.rejects(queryAs(old, "SELECT 1"), { code: refusedLogin });
@@ -222,7 +223,10 @@ describe("moving an application to another store [DATA-015]", function () {
     const old = await deploy([...stores, ...appBucket("minio")]);
     await minio.server.stop();
     const moved = [...stores, ...appBucket("garage", adoptsCopy)];
-    const [, gone = ""] = /PULUMI_COSI_STORE_GONE=(\w+)/.exec(await failingUp(moved)) ?? [];
+    const [, gone = ""] =
+      /PULUMI_COSI_STORE_GONE=(\w+)/.exec(
+        await failingUp(moved, { leaveData: { [old.bucket]: "photos" } }),
+      ) ?? [];
     const key = await currentKey();
     await assertReads(garage, key);
     const workload = (await stack.state()).find(({ urn }) => urn.endsWith("::web"));

@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import { runInNewContext } from "node:vm";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { Page } from "../../support/docs/page";
+import { printedMove } from "../../support/leave-data";
 import { useSimulatedStack } from "../../support/simulated-stack";
 
 describe("the repairs of docs/troubleshooting.md, on MinIO", function () {
   this.timeout(180_000);
-  const { driver, store, secrets, up } = useSimulatedStack("minio");
+  const { driver, store, secrets, up, failingUp } = useSimulatedStack("minio");
   const app = (args: object, name = "photos") => [
     { type: "AppBucket", name, args: { driver, namespace: "staging", ...args } },
   ];
@@ -55,7 +56,8 @@ describe("the repairs of docs/troubleshooting.md, on MinIO", function () {
     assert.deepEqual(await empty.list(), []);
     await empty.write("dog.jpg");
 
-    await up(app({ existingBucketId: original.bucket }, "pictures"));
+    const adopting = app({ existingBucketId: original.bucket }, "pictures");
+    await up(adopting, { leaveData: printedMove(await failingUp(adopting)) });
     assert.deepEqual(await (await workload("pictures")).list(), ["cat.jpg"]);
     await s3Client(store().server).headObject({ Bucket: empty.bucket, Key: "dog.jpg" });
   });

@@ -1,9 +1,15 @@
 import assert from "node:assert/strict";
-import { checkData, rejectEmptyReplacement, rejectMove } from "../../../provider/pulumi/left-data";
+import {
+  checkData,
+  rejectEmptyReplacement,
+  rejectKeptName,
+  rejectMove,
+} from "../../../provider/pulumi/left-data";
 import { RunContext } from "../../../provider/run/context";
 import { fingerprint, type EmptyData, type MoveNotes, type Outline } from "../../../provider/run/data-moves";
 import { errorText } from "../../../provider/util/error-text";
 import { stepsOf } from "../../../provider/util/errors";
+import { thisStackOnly } from "../../../provider/util/leave-data";
 import { unknownValue } from "../../../provider/util/values";
 
 const prefix = "urn:pulumi:prod::shop::";
@@ -81,6 +87,7 @@ async function check({
     outline,
     data === "adopted" ? undefined : { ...empty, ...data },
     notes,
+    () => empty,
   ).then(
     (kept) => ({ notes: kept, error: undefined, steps: [] }),
     (error: unknown) => ({ notes: undefined, error: errorText(error), steps: stepsOf(error) }),
@@ -103,6 +110,8 @@ const inPackage = (outline: Partial<Outline>) => ({
   state: [team, ...stored("photos", { parent: team.urn }), workload(app("photos"))],
   outline: { packages: ["my:index:Team::team"], ...outline },
 });
+const inShop = `my:index:Shop$${appType}`;
+const controlled = "pulumi-nodejs:dynamic/cosi/controller:ObjectBucketClaim";
 const late = { entry: { inputs: { __dataMoves: { isLate: true } } } };
 
 describe("the check of new data [DATA-019]", () => {
@@ -112,7 +121,8 @@ describe("the check of new data [DATA-019]", () => {
       "[DataLeftBehind] Deployment web would move from the bucket eu/7 to a new, empty one. The program no longer declares " +
         "AppBucket photos, which has the data, and AppBucket pictures takes its place. If you renamed or moved the " +
         'resource, add aliases: [{ name: "photos" }] to AppBucket pictures. To adopt the bucket instead, adopt eu/7 as ' +
-        "photos-1. To leave the data on purpose, run `pulumi config set --path 'cosi:leaveData[\"eu/7\"]' pictures --plaintext`.",
+        `photos-1. ${thisStackOnly} ` +
+        "To leave the data on purpose, run `pulumi config set --path 'cosi:leaveData[\"eu/7\"]' pictures --plaintext`.",
     );
   });
 
@@ -138,9 +148,65 @@ describe("the check of new data [DATA-019]", () => {
     ],
     "a consumer with an alias": [{ outline: { consumers: [["x:y:Z::new", web]] } }, /\] Z new would move/],
     "the same name at another Driver": [{ data: { name: "photos-1", seed: "other" } }, /LeftBehind/],
-    "late data if the new data is late too": [
-      { ...withPhotos(late), outline: { isLate: true } },
+    "the Secret of late data if the new data is late too": [
+      { ...withPhotos(late), outline: { ...bySecret, isLate: true } },
+      /LeftBehind.* has so far not declared AppBucket photos/,
+    ],
+    "late data of the same type of component": [
+      {
+        state: [...stored("photos", { ...late, type: inShop }), workload(`${inShop}::photos`)],
+        outline: { urns: [`${inShop}::pictures`], isLate: true },
+      },
+      /LeftBehind.* has so far not declared/,
+    ],
+    "late data that would be deleted": [
+      { ...withPhotos({ ...late, bucket: { deletionPolicy: "Delete" } }), outline: { isLate: true } },
+      /DataProtected.* has so far not declared/,
+    ],
+    "data that would be deleted, although an unknown ID may adopt it": [
+      {
+        ...withPhotos({ bucket: { deletionPolicy: "Delete" } }),
+        outline: { withUnknownId: [app("archive")] },
+      },
+      /DataProtected.* has so far not declared/,
+    ],
+    "an unknown ID of a resource that exists already": [
+      {
+        state: [...stored("photos"), ...stored("logs"), workload(app("photos"))],
+        outline: { withUnknownId: [app("logs")] },
+      },
+      /no longer declares/,
+    ],
+    "data that a transform may rename": [
+      { outline: { withTransforms: [app("archive")] } },
+      /LeftBehind.* has so far not declared/,
+    ],
+    "the adoption of other data": [
+      { data: { isExisting: "yes", name: "theirs" } },
+      /from the bucket photos-1 to the existing bucket theirs\..*\]' theirs --plaintext/,
+    ],
+    "an input with an output of the data": [
+      {
+        state: [
+          ...stored("photos"),
+          { ...workload(app("photos")), propertyDependencies: { a: null, b: [prefix + app("photos")] } },
+        ],
+      },
       /LeftBehind/,
+    ],
+    "the Secret that an operator writes for its claim": [
+      {
+        state: [
+          {
+            urn: `${prefix}${controlled}::photos`,
+            parent: root,
+            type: controlled,
+            outputs: { namespace: "shop", name: "photos", bucketName: "photos-1", deletionPolicy: "Retain" },
+          },
+        ],
+        outline: bySecret,
+      },
+      /\] Secret shop\/photos would move from the bucket photos-1/,
     ],
     retainOnDelete: [
       withPhotos({ bucket: { deletionPolicy: "Delete" }, entry: { retainOnDelete: true } }),
@@ -157,7 +223,7 @@ describe("the check of new data [DATA-019]", () => {
     ],
     "protected data, whatever the configuration has": [
       { ...withPhotos({ bucket: { deletionPolicy: "Delete" } }), leaveData: { "photos-1": "pictures" } },
-      /^\[DataProtected\] .*place\. The deletion policy may then delete photos-1\. If .* protectData: false to AppBucket photos, in a separate update\.$/,
+      /^\[DataProtected\] .*place\. The deletion policy may then delete photos-1\. If .* protectData: false to AppBucket photos, in a separate update\. After Retain, the change also needs cosi:leaveData\. .*"photos-1"\]' pictures --plaintext`\.$/,
     ],
     "a move into a component": [
       { outline: { urns: [`my:index:Shop$${app("photos")}`] } },
@@ -206,6 +272,11 @@ describe("the check of new data [DATA-019]", () => {
     "the data of a package that the consumer still uses": inPackage({}),
     "data that the store lacks": withPhotos({ bucket: { bucketMissing: true } }),
     "disposable data": withPhotos({ bucket: { deletionPolicy: "Delete", protectData: false } }),
+    "the adoption of the same data": { data: { isExisting: "yes", name: "photos-1", seed: "other" } },
+    "the adoption of an ID that only the update knows": { data: { isExisting: "yes", name: unknownValue } },
+    "a mere dependsOn": {
+      state: [...stored("photos"), { ...workload(app("photos")), propertyDependencies: { spec: [] } }],
+    },
     "data of another kind": { data: { noun: "database" } },
     "an unrelated consumer": { outline: { consumers: [["x:y:Z::other"]] } },
     "the same data": { data: { name: "photos-1" } },
@@ -238,7 +309,7 @@ describe("the check of new data [DATA-019]", () => {
       assert.deepEqual([error, notes?.isUnchecked, log], [undefined, undefined, []]);
     });
 
-  it("reads no state for an existing resource, adopted data, or an outline that shows nothing", async () => {
+  it("reads no state for an existing resource, data that only the store knows, or an outline that shows nothing", async () => {
     const updates: Update[] = [{ notes: {} }, { data: "adopted" }, { outline: { consumers: [] } }];
     for (const update of updates) {
       const { notes, log, reads } = await check(update);
@@ -257,6 +328,57 @@ describe("the check of new data [DATA-019]", () => {
     const declared = fingerprint("urn", app("photos"));
     const idle = await check({ outline: { ...withUnknown("archive"), declared } });
     assert.deepEqual([idle.error, idle.log], [undefined, []]);
+  });
+
+  it("is skipped with a warning while the program may still declare or adopt retained data", async () => {
+    const updates: [Update, RegExp][] = [
+      [{ ...withPhotos(late), outline: { isLate: true } }, /may still declare AppBucket photos later/],
+      [{ outline: { withUnknownId: [app("archive")] } }, /adopts data whose ID is secret or not known yet/],
+    ];
+    for (const [update, warning] of updates) {
+      const { error, log } = await check(update);
+      assert.equal(error, undefined);
+      assert.match(log.join(), warning);
+    }
+  });
+
+  it("states both readings, and offers no adoption, if the consumer keeps other data", async () => {
+    const shared = (bucket: object, outline = {}) => ({
+      state: [...stored("photos", { bucket }), ...stored("logs"), workload(app("photos"), app("logs"))],
+      outline: { declared: fingerprint("urn", app("logs")), ...outline },
+    });
+    const rename = 'If you renamed it, add aliases: [{ name: "photos" }] to AppBucket pictures.';
+    const adviceFor = async (update: Update) =>
+      (await errorOf(update)).split("AppBucket pictures is new. ")[1];
+    assert.equal(
+      await adviceFor(shared({})),
+      `If they are unrelated, run \`pulumi config set --path 'cosi:leaveData["photos-1"]' pictures --plaintext\`. ${rename}`,
+    );
+    assert.equal(
+      await adviceFor(shared({ deletionPolicy: "Delete" })),
+      "The deletion policy may then delete photos-1. If they are unrelated, remove AppBucket photos in an update of its " +
+        `own, and add AppBucket pictures in the next. ${rename}`,
+    );
+    assert.match(
+      await errorOf(shared({}, { secrets: bySecret.secrets })),
+      /\] Secret .* To adopt the bucket/,
+    );
+  });
+
+  it("lists the other data of the former parent that is neither declared nor left on purpose", async () => {
+    const others = ["logs", "videos", "kept", "left"].flatMap((name) => stored(name));
+    const error = await errorOf({
+      state: [
+        team,
+        ...stored("photos"),
+        ...others,
+        ...stored("far", { parent: team.urn }),
+        workload(app("photos")),
+      ],
+      outline: { declared: fingerprint("urn", app("kept")) },
+      leaveData: { "left-1": "other" },
+    });
+    assert.match(error, /not declared yet: AppBucket logs \(logs-1\), AppBucket videos \(videos-1\)\.$/);
   });
 
   it("passes the return to a claim whose annotation names the new resource, in the same place", async () => {
@@ -330,6 +452,16 @@ describe("the check of new data [DATA-019]", () => {
     });
   });
 
+  it("counts the data of an ignored alias as that of a resource which now adopts other data", async () => {
+    const state = ["photos", "logs", "pictures"].flatMap((name) => stored(name));
+    const outline = { urns: [app("pictures"), app("photos")] };
+    const adopting = (name: string) =>
+      check({ state, outline, notes: {}, data: { isExisting: "yes", name } });
+    assert.deepEqual((await adopting("photos-1")).notes, { left: ["photos-1"] });
+    const { notes, reads } = await adopting("pictures-1");
+    assert.deepEqual([notes, reads], [{}, 0]);
+  });
+
   it("stores the data that was left for a new resource, and keeps it", async () => {
     const leaveData = { "photos-1": "pictures", "logs-1": "pictures-1", other: "other" };
     assert.deepEqual((await check({ leaveData, outline: { isLate: true } })).notes, {
@@ -368,7 +500,8 @@ describe("the check of a replacement [DATA-019]", () => {
     assert.equal(
       errorOfReplacement({}),
       "[DataLeftBehind] The change to name, driver would move Bucket photos from the bucket eu/7 to a new, empty one. No data " +
-        "is copied. To keep using the data, revert the change, or adopt it. To leave the data on purpose, run " +
+        "is copied. To keep using the data, revert the change, or adopt it. " +
+        `${thisStackOnly} To leave the data on purpose, run ` +
         "`pulumi config set --path 'cosi:leaveData[\"eu/7\"]' new --plaintext`.",
     );
     assert.match(errorOfReplacement({ adoption: undefined }), /revert the change\. To leave/);
@@ -386,10 +519,51 @@ describe("the check of a replacement [DATA-019]", () => {
     assert.equal(errorOfReplacement({}, "{}", { left: ["new"] }), "");
   });
 
+  it("stops the adoption of other data, unless it is the same, unknown, configured or this resource's earlier data", () => {
+    const adopting = (name: string, ...rest: [string?, MoveNotes?]) =>
+      errorOfReplacement({ isExisting: "yes", name }, ...rest);
+    assert.match(
+      adopting("theirs"),
+      /to the existing bucket theirs\..* limit it to the stack .*' theirs --plaintext/,
+    );
+    for (const name of ["eu/7", "old", unknownValue]) assert.equal(adopting(name), "");
+    assert.equal(adopting("theirs", '{"eu/7":"theirs"}'), "");
+    assert.equal(adopting("theirs", "{}", { left: ["theirs"] }), "");
+    assert.equal(adopting("theirs", "{}", { discarded: ["theirs"] }), "");
+    assert.match(errorOfReplacement({}, "{}", { discarded: ["new"] }), /LeftBehind/);
+    assert.match(errorOfReplacement({ urn: app("logs") }, "{}", { left: ["new"] }), /LeftBehind/);
+  });
+
   it("says how to repair a configuration that is not a map", () => {
     assert.match(
       errorOfReplacement({}, "old"),
       /not a map, with `pulumi config rm cosi:leaveData`\. Then run `pulumi config set/,
     );
+  });
+});
+
+describe("the check of a removed name [DATA-019]", () => {
+  const remove = (leaveData: object) => () => {
+    const ctx = new RunContext();
+    ctx.moves.record(
+      { urns: [], declared: "", consumers: [], secrets: [], leaveData: JSON.stringify(leaveData) },
+      {},
+    );
+    rejectKeptName(ctx, {
+      subject: "Bucket photos",
+      noun: "bucket",
+      input: "name",
+      current: "new",
+      former: "old",
+    });
+  };
+
+  it("passes only with its own entry, and not with the one that accepted the name", () => {
+    for (const leaveData of [{}, { old: "new" }, { old: "photos" }])
+      assert.throws(
+        remove(leaveData),
+        /set name: "old"\..* To stay on new, run .*\["old"\]' '?keep:new'? --plaintext/,
+      );
+    remove({ old: "keep:new" })();
   });
 });

@@ -48,10 +48,9 @@ describe("the buckets of a replaced claim [DATA-016]", () => {
     );
   });
 
-  it("are named when removing bucketName keeps the replacement", () => {
-    const { formerBuckets, lines, stored } = afterReplacement(claim);
-    assert.equal(formerBuckets.warnOfKeptName(claim, "original", stored), false);
-    assert.equal(formerBuckets.warnOfKeptName(claim, "replacement", stored), true);
-    assert.match(lines.join(), /set bucketName: "original"/);
+  it("are known when removing bucketName keeps the replacement", () => {
+    const { formerBuckets, stored } = afterReplacement(claim);
+    assert.equal(formerBuckets.previous(claim, "original", stored), undefined);
+    assert.equal(formerBuckets.previous(claim, "replacement", stored), "original");
   });
 });

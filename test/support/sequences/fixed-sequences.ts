@@ -244,6 +244,15 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the revert of a failed replacement of a renamed, unprotected bucket": `minio minio
+    staging add slot=a unprotected app delete=emptying; staging up-once; staging rename slot=a alias; staging up-once
+    staging change-bucket slot=a bucket=logs; staging up-failing-rollout`,
+  "the revert of a new name whose rollout has failed": `minio minio
+    staging add slot=a app; staging up; staging change-bucket slot=a bucket=photos; staging up-failing-rollout`,
+  "the switch of an adopter to another stack's bucket, and back": `minio minio
+    production add slot=a bucket=photos; production add slot=b bucket=logs; production up
+    staging adopt slot=a bucket=photos app; staging up; staging change-bucket slot=a bucket=logs; staging up
+    staging change-bucket slot=a bucket=photos; staging up`,
   "a lost reply to the write of a setting that the store lacks, and the removal of that setting": `plain plain
     staging add-claim slot=c setting=tags; staging up-in-outage at=2 lost-reply then=edit
     staging late-alias slot=a by=name at=1 on=create`,

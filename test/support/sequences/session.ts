@@ -21,7 +21,7 @@ import {
   type Slot,
   type StoreName,
 } from "./model/program";
-import { intendedMoves } from "./model/left-data";
+import { intendedMoves, recordBuckets } from "./model/left-data";
 import { changesIdentity } from "./model/replacements";
 import { actionsIn, shownActions, type ActionOf } from "./model/shown-advice";
 import {
@@ -85,6 +85,7 @@ export class Session {
       drifted: new Set<Address>(),
       accepted: new Set<Address>(),
       confirmedNames: new Set<Address>(),
+      formerBuckets: new Set<string>(),
       namesakes: new Set<Address>(),
       retained: new Set<Address>(),
       overdue: new Set<Address>(),
@@ -543,7 +544,9 @@ export class Session {
     // A preview has changed nothing, so the user runs the printed command and goes on.
     const isPreviewed = stop?.code === "DataLeftBehind" && stop.isForeseen && command.skipPreview !== true;
     const [move] = actionsIn(stop?.steps ?? [], "leaveData");
-    if (isPreviewed && entry === undefined && move !== undefined && this.leaveData(move))
+    // A user who reverts an update wants the earlier bucket back.
+    const wantsReturn = history.reverts !== undefined && actionsIn(stop?.steps ?? [], "set").length > 0;
+    if (isPreviewed && entry === undefined && !wantsReturn && move !== undefined && this.leaveData(move))
       return this.#runOnce(command, history, variables);
     if (stop !== undefined) this.onStop(stop);
     return run;
@@ -603,6 +606,7 @@ export class Session {
       !isDeepStrictEqual(comparable(model.state), comparable(stateAfter)) ||
       !isDeepStrictEqual(run.before, run.after);
     model.state = stateAfter;
+    recordBuckets(model);
     model.hasTargeted ||= command.target !== undefined;
     const empty = withoutResources(model.program);
     if (isFullUpdate(run)) {

@@ -7,6 +7,7 @@ import { confirmationAdvice } from "../../../driver/call/rejections";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
 import type { RunContext } from "../../../run/context";
 import { CosiError, withCode, render, step } from "../../../util/errors";
+import { thisStackOnly } from "../../../util/leave-data";
 import { nameInputOf } from "../../../util/type-token";
 import { isOwned, type BucketOutputs } from "../state";
 
@@ -62,7 +63,7 @@ export function describeLostRecord(record: "none" | "other", bucket: BucketOutpu
     ...(bucket.takeOwnershipFrom === undefined ? [] : ["without takeOwnershipFrom"]),
   ].join(" and ");
   const first = preparation && `first run \`pulumi up\` ${preparation}. Then `;
-  return `${problem} If it is yours and you want to own it again, ${first}set ${inputs} in place of any ${nameInputOf(bucket.parent)}, and run \`pulumi up\`.`;
+  return `${problem} If it is yours and you want to own it again, ${first}set ${inputs} in place of any ${nameInputOf(bucket.parent)}, and run \`pulumi up\`. ${thisStackOnly}`;
 }
 
 /**

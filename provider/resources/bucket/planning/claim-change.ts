@@ -16,7 +16,7 @@ function changeOf(ctx: RunContext, olds: StoredBucket) {
   return claim && ctx.records.changeOfClaim(...claim);
 }
 
-/** The change of the program that gives the bucket's claim a new, empty bucket. `undefined` if a flag forces that. */
+/** The change of the program that gives the bucket's claim another bucket. `undefined` if a flag forces that. */
 export function newDataOfClaim(ctx: RunContext, olds: StoredBucket): ClaimWithNewData | undefined {
   const claim = claimOf(olds);
   return claim && ctx.records.newDataOfClaim(...claim);

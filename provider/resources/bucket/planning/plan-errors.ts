@@ -2,6 +2,7 @@ import { declaredFields } from "../../../contracts/extension/declared";
 import type { SettingField } from "../../../contracts/extension/fields";
 import { propertyName, contractTerms } from "../../../contracts/registry";
 import { revert, step, type Action, type Message, type Step } from "../../../util/errors";
+import { thisStackOnly } from "../../../util/leave-data";
 import { isAppDatabaseUrn, nameInputOf } from "../../../util/type-token";
 import { modelNamed } from "../../model-registry";
 import type { BucketOutputs, CheckedInputs, StoredBucket } from "../state";
@@ -46,6 +47,7 @@ export function nameInUseMessage(olds: StoredBucket, replaces: readonly string[]
     problem,
     step("Use another name, or omit the name to generate one.", otherName),
     `Alternatively, ${fix}.`,
+    bucketId === null ? "" : thisStackOnly,
   ];
 }
 
@@ -57,11 +59,19 @@ function replacement({ name, driver, bucketId }: StoredBucket, replaces: readonl
   );
 }
 
-/** @param moveAdvice The edit with which a claim that moves keeps its bucket. */
+interface ProtectedOptions {
+  /** The new resource requests the old bucket's name. */
+  readonly isSameName?: boolean;
+  /** The edit with which a claim that moves keeps its bucket. */
+  readonly moveAdvice?: string | undefined;
+  /** What else the change needs once the policy is `Retain`. */
+  readonly afterRetain?: string;
+}
+
 export function dataProtectedMessage(
   olds: StoredBucket,
   replaces: readonly string[],
-  { isSameName = false, moveAdvice }: { isSameName?: boolean; moveAdvice?: string | undefined } = {},
+  { isSameName = false, moveAdvice, afterRetain = "" }: ProtectedOptions = {},
 ): Message {
   const { lostClaim = null } = olds;
   const reason = lostClaim === null ? "" : `: ${lostClaim} no longer exists`;
@@ -80,11 +90,12 @@ export function dataProtectedMessage(
   const toTakeAlong =
     moveAdvice === undefined || lostClaim !== null
       ? ""
-      : `To go on using the data, in the update with this change, ${moveAdvice}.`;
+      : `To go on using the data, in the update with this change, ${moveAdvice}. ${thisStackOnly}`;
   return [
     `${replacement(olds, replaces)}${reason}, and its ${policyInput(olds)} Delete would delete its data.`,
     toAvoid,
     retentionAdvice(olds, { isSameName }),
+    lostClaim === null ? afterRetain : "",
     toTakeAlong,
     `To delete it, ${toDelete}.`,
   ];
@@ -127,6 +138,10 @@ function retentionAdvice(
  * adopt.
  */
 export function adoptionSteps(bucket: CheckedInputs, bucketId: string, field: SettingField): Message {
+  return [stepsToAdopt(bucket, bucketId, field), thisStackOnly];
+}
+
+function stepsToAdopt(bucket: CheckedInputs, bucketId: string, field: SettingField): Step {
   const { objects, parent, nameComputed, deletionPolicy, settings } = bucket;
   if (objects !== undefined)
     return step(

@@ -30,11 +30,12 @@ import {
 import { isMoveAccepted } from "../../store/store-match";
 import { recordFormerAdoptions } from "../removing/former-adopters";
 import { requireResendable } from "../settings/resent-parameters";
+import { settleKeptName } from "./empty-data";
 import { computeBucketName } from "./naming";
 import { adoptedMessage } from "./plan-errors";
 import { deletesFirst, planReplacement, validateReplacement } from "./replacement";
 import { resumedName } from "./resumed-name";
-import { warnOfClassPolicy, warnOfKeptName, warnOfSharedId } from "./retention";
+import { warnOfClassPolicy, warnOfSharedId } from "./retention";
 import {
   inputKeys,
   isOwned,
@@ -136,7 +137,7 @@ function withName(
     computeBucketName(unnamed);
   const inputs = { ...unnamed, name };
   keepOriginOfName(olds, inputs, news.name);
-  warnOfKeptName(ctx, news, inputs, former);
+  settleKeptName(ctx, olds, news, inputs);
   if (history.options.nameIsSecret === true && olds.name !== name) {
     const property =
       news.name === undefined ? propertyName(inputs.driver, "existingBucketId") : nameInputOf(news.parent);

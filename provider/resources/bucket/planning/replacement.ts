@@ -9,7 +9,7 @@ import { belowStack } from "../../../util/type-token";
 import { isBundledS3Driver } from "../../driver/capabilities";
 import { modelNamed } from "../../model-registry";
 import { adviceForMove, changedInputs } from "./claim-change";
-import { rejectEmptySuccessor } from "./empty-data";
+import { adviceAfterRetain, recordDiscarded, rejectEmptySuccessor } from "./empty-data";
 import {
   byOption,
   dataProtectedMessage,
@@ -51,9 +51,13 @@ export function planReplacement(
   const decision = decideDeletion(gatherFacts(ctx, { stored: olds, bucket: olds }, { isReplaced }));
   const isSameName = requestsSameName(ctx, olds, news, replacement);
   const causes = changedInputs(ctx, olds, replaces);
+  // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
+  const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === olds.name);
   if (decision.action === "reject") {
     const moveAdvice = adviceForMove(ctx, olds);
-    throw new CosiError("DataProtected", dataProtectedMessage(olds, causes, { isSameName, moveAdvice }));
+    const afterRetain = mayReturn ? "" : adviceAfterRetain(ctx, olds, news);
+    const message = dataProtectedMessage(olds, causes, { isSameName, moveAdvice, afterRetain });
+    throw new CosiError("DataProtected", message);
   }
   // Even a bucket whose create was never confirmed may exist, and hold data by now.
   const mayExist = olds.nothingMade !== true;
@@ -65,10 +69,9 @@ export function planReplacement(
   if (losesData && isDeletedFirst && isRejectedAsMoving(ctx, olds))
     throw new CosiError("DataProtected", replacedWhileMovingMessage(olds, causes));
   if (decision.reason === "program" && !adoptsItself) warnOfRetainInProgram(ctx, olds);
+  if (losesData && isChecked) recordDiscarded(ctx, olds);
   if (mayExist && !losesData) {
     if (isSameName) throw new CosiError("BucketNameInUse", nameInUseMessage(olds, causes));
-    // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
-    const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === olds.name);
     if (!mayReturn && !replacement.isRefresh) rejectEmptySuccessor(ctx, olds, news, replaces);
   }
   if (!isChecked)
@@ -188,7 +191,7 @@ export function validateReplacement(
   // Without stored inputs, this is a create or `--replace`. With another Driver, `diff` has validated the replacement.
   if (before?.name === undefined || before.driver.seed !== inputs.driver.seed) return;
   try {
-    if (isOwned(before))
+    if (isOwned(before) || before.existingBucketId !== inputs.existingBucketId)
       planReplacement(ctx, { ...before, name: before.name, bucketId: before.name }, inputs, {
         replaces: [byOption],
         isChecked: true,

@@ -1,7 +1,6 @@
 // Warnings for a program whose effect on retained or shared data may surprise its author.
 import { type BucketInputs, type CheckedInputs, type CreateOutcome, type StoredBucket } from "../state";
 import { propertyName, contractTerms } from "../../../contracts/registry";
-import { nameInputOf } from "../../../util/type-token";
 import { modelNamed } from "../../model-registry";
 import type { RunContext } from "../../../run/context";
 import { describeResource, identifyBucket } from "../../../run/resource-id";
@@ -41,30 +40,6 @@ export function warnOfClassPolicy(
     name,
     `keeps ${input} "${kept}", although its class now has "${wanted}", which applies only to new ${object}s. ` +
       `To apply it to this one, ${next}.`,
-  );
-}
-
-/**
- * Warns if the program once replaced a generated name with an explicit `name`, and has now removed `name` again. The
- * resource keeps the explicit name, so a user who expects a revert would not notice that the workloads stay on the
- * newer bucket.
- */
-export function warnOfKeptName(
-  ctx: RunContext,
-  news: BucketInputs,
-  { name, nameComputed, deletionPolicy }: BucketInputs,
-  former: string | undefined,
-): void {
-  if (news.name !== undefined || nameComputed !== false) return;
-  if (name === undefined || former === undefined || former === name) return;
-  const { object } = contractTerms(news.driver);
-  const input = nameInputOf(news.parent);
-  ctx.log.warn(
-    object,
-    name,
-    `stays in use, because removing ${input} keeps the name. To return to the retained ${object} that it replaced, ` +
-      (deletionPolicy === "Delete" ? 'apply deletionPolicy "Retain" and then ' : "") +
-      `set ${input}: "${former}". To stay without this warning, set ${input} to "${name}".`,
   );
 }
 

@@ -5,6 +5,7 @@ import { gatherFacts } from "../../../deletion/facts";
 import { isUsedByAnotherResource } from "../../../deletion/in-use";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
+import { thisStackOnly } from "../../../util/leave-data";
 import { nameInputOf } from "../../../util/type-token";
 import { wouldKeepName } from "../../deployment/identity";
 import { servesStoreOf } from "../../store/operation-guard";
@@ -17,16 +18,25 @@ import { ownedBucket, type BucketHistory, type BucketOutputs } from "../state";
  * so Pulumi still deletes the older entry. The caller then retains the older bucket, and a warning gives the `name`
  * that returns to it.
  */
-export function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history: BucketHistory): boolean {
+export async function isDeclaredAgain(
+  ctx: RunContext,
+  outputs: BucketOutputs,
+  own: BucketHistory,
+): Promise<boolean> {
   const { name, driver, parent, nameComputed, nothingMade } = outputs;
+  const history = own.stored === undefined ? ((await renamedSuccessor(ctx, outputs)) ?? own) : own;
   const { stored, inputs } = history;
   if (stored === undefined || nothingMade === true) return false;
   const { name: successor = name, existingBucketId } = stored;
   // `successor` is the name of the newer bucket. Even if it equals the older bucket's explicit name, the two can be
   // different buckets, because a copy in another store has the same name.
+  // After a rename with an alias, the program no longer generates the older bucket's name.
+  const leadsBack =
+    ctx.records.of(history).nextName === name ||
+    (stored.nameComputed === false && wouldKeepName(outputs, inputs));
   const isDeclared =
     nameComputed === true
-      ? successor !== name && existingBucketId === undefined && ctx.records.of(history).nextName === name
+      ? successor !== name && existingBucketId === undefined && leadsBack
       : wouldKeepName(outputs, inputs) && (successor !== name || !wouldKeepName(stored, inputs));
   if (!isDeclared || ctx.records.bucketByName(driver, name).createdBy) return false;
   const input = nameInputOf(parent);
@@ -36,8 +46,22 @@ export function isDeclaredAgain(ctx: RunContext, outputs: BucketOutputs, history
     (inputs?.deletionPolicy === "Delete"
       ? ' Also set deletionPolicy to "Retain" for that update, or it deletes the data that is in use now.'
       : "");
-  ctx.log.warn(contractTerms(driver).object, name, text);
+  ctx.log.warn(contractTerms(driver).object, name, `${text} ${thisStackOnly}`);
   return true;
+}
+
+/**
+ * The resource that has replaced this bucket and has no `name` any more. After a rename with an alias, their entries have
+ * different logical names, so only the state connects them. If that is unknown, any such resource may be the successor.
+ */
+async function renamedSuccessor(ctx: RunContext, outputs: BucketOutputs): Promise<BucketHistory | undefined> {
+  if (!deletesData(storedFacts(outputs))) return undefined;
+  const candidates = (ctx.steps.all(identifyBucket(outputs).type) as BucketHistory[]).filter(
+    ({ stored, inputs }) => stored?.nameComputed === false && wouldKeepName(outputs, inputs),
+  );
+  if (candidates.length === 0) return undefined;
+  const successors = (await ctx.state.read())?.successorsOf(outputs.name);
+  return candidates.find(({ stored }) => successors?.includes(stored?.name ?? null) ?? true);
 }
 
 /**

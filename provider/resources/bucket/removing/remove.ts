@@ -61,7 +61,7 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
   rememberAccount(ctx, outputs);
   const subject = { stored: outputs, bucket: outputs };
   const inUse =
-    isDeclaredAgain(ctx, outputs, step.history) ||
+    (await isDeclaredAgain(ctx, outputs, step.history)) ||
     (await isLeftByAdopter(ctx, outputs, step)) ||
     (await isInUse(ctx, outputs, bucketId));
   const facts = gatherFacts(ctx, subject, { inUse });

@@ -7,6 +7,7 @@ import type { LocalStore } from "../../../../tools/local/store-access";
 import { s3Client } from "../../../../tools/local/stores/clients";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { Page } from "../../../support/docs/page";
+import { printedMove } from "../../../support/leave-data";
 import { usePodCluster } from "../../../support/apps/pods/pod-cluster";
 import { RunningApp } from "../../../support/apps/pods/running-app";
 import { skipIfUnavailable, startStoreOrSkip } from "../../../support/stores/start-or-skip";
@@ -98,7 +99,8 @@ describe("following docs/moving-stores.md from MinIO to Garage", function () {
 
     const moved = program([oldDriver, newBucket, switched], { writes: false });
     app.write(moved);
-    const output = await shell(applySwitch);
+    const [oldId = "", newId = ""] = Object.entries(printedMove(await app.stack.fail(["preview"]))).flat();
+    const output = await shell(applySwitch.replace("<old ID>", oldId).replace("<new ID>", newId));
     await app.assertUndisturbed(output);
     assert.doesNotMatch(output, /AccessInterrupted|OldKeyInUse|empty bucket/);
     assert.match(bucketsInUse().join(), /^photos-garage-\w+$/);

@@ -161,13 +161,15 @@ export const knownLimits = {
     },
   },
 
-  /** Removing an explicit name keeps it. The revert, or an earlier attempt at it, must print the name to set. */
+  /** Removing an explicit name keeps it. If the old bucket is disposable, the revert only prints the name to set. */
   revertKeepsExplicitName: {
     page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
     sequence: `minio minio
-      staging add slot=a app; staging up
+      staging add slot=a app unprotected delete=emptying; staging up
       staging change-bucket slot=a bucket=photos; staging up-failing-rollout`,
     explains(run: Run, address: Address) {
+      const { inForce } = run.stack;
+      if (!inForce.some(({ buckets }) => buckets.some(({ policy }) => policy === "Delete"))) return false;
       const [, bucket] = partsOf(address);
       const attempts = run.reverts?.failed.filter(({ reverts }) => reverts !== undefined) ?? [];
       return [run, ...attempts].some(({ result }) =>

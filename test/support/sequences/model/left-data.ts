@@ -1,5 +1,5 @@
-// Moves from one bucket to a new, empty one, and the configuration with which the model's user accepts them.
-import { bucketIn, logicalName, type BucketSpec } from "./program";
+// Moves from one bucket to another, and the configuration with which the model's user accepts them.
+import { bucketIn, continues, logicalName, type BucketSpec } from "./program";
 import { isForced, mayBeReplaced, successorOf } from "./replacements";
 import { addressOf, isFullUpdate, partsOf, viewsOf, type Run, type StackModel } from "./world";
 
@@ -17,6 +17,16 @@ export function intendedMoves({ program, inForce, state }: StackModel): Record<s
   return Object.fromEntries(moves);
 }
 
+/** Call after each run. */
+export function recordBuckets({ program, state, formerBuckets }: StackModel): void {
+  for (const bucket of program.buckets) {
+    const address = addressOf(program, bucket, state);
+    const name = address && partsOf(address)[1];
+    if (state.some(({ urn, outputs }) => urn.endsWith(`:Bucket::${bucket.name}`) && outputs["name"] === name))
+      formerBuckets.add(`${bucket.slot} ${String(name)}`);
+  }
+}
+
 /** True if the program replaces a bucket, or removes one while it adds another. */
 export function mayLeaveData(run: Run): boolean {
   const earlier = run.stack.inForce.flatMap(({ buckets }) => buckets);
@@ -25,6 +35,17 @@ export function mayLeaveData(run: Run): boolean {
     const later = successorOf(run, bucket);
     return later === undefined ? run.stack.program.buckets.some(isNew) : mayBeReplaced(run, later);
   });
+}
+
+/** True if the program has removed a bucket's name, which it may have added to a bucket with a generated one. */
+export function mayKeepName(run: Run): boolean {
+  return run.stack.program.buckets.some(
+    (bucket) =>
+      bucket.bucket === undefined &&
+      run.stack.inForce.some(({ buckets }) =>
+        buckets.some((each) => continues(bucket, each) && each.bucket !== undefined),
+      ),
+  );
 }
 
 export const moveInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
@@ -51,6 +72,25 @@ export const moveInvariants: Readonly<Record<string, (run: Run) => Iterable<stri
       const isAccepted = partsOf(from)[1] in (command.leaveData ?? {}) || run.creators.has(to);
       if (isLeft && !before.buckets.has(to) && !isKept && !isAccepted)
         yield `${later.name} moved from ${from} to ${to}`;
+    }
+  },
+
+  *"a resource adopts another bucket only if it has had that one, or the configuration has the move"(run) {
+    const { stack, command, before, after, stateAfter } = run;
+    const [earlier, ...partial] = stack.inForce;
+    if (!isFullUpdate(run) || earlier === undefined || partial.length > 0 || stack.hasImported) return;
+    for (const bucket of earlier.buckets) {
+      const later = successorOf(run, bucket);
+      if (later?.adopts !== true || later.shares !== undefined || isForced(run, later)) continue;
+      const [from, to] = [
+        addressOf(earlier, bucket, stack.state),
+        addressOf(stack.program, later, stateAfter),
+      ];
+      if (from === undefined || to === undefined || partsOf(from)[1] === partsOf(to)[1]) continue;
+      const isLeft = before.buckets.has(from) && after.buckets.has(from) && bucket.policy === "Retain";
+      const hasHad = stack.formerBuckets.has(`${bucket.slot} ${partsOf(to)[1]}`);
+      if (isLeft && !hasHad && !(partsOf(from)[1] in (command.leaveData ?? {})))
+        yield `${later.name} switched from ${from} to ${to}`;
     }
   },
 };

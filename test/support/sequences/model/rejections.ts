@@ -16,7 +16,7 @@ import {
   type Program,
 } from "./program";
 import { namesRetainedBucket } from "./retained-data";
-import { mayLeaveData } from "./left-data";
+import { mayKeepName, mayLeaveData } from "./left-data";
 import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
@@ -367,9 +367,14 @@ const reasons: Readonly<Record<string, Reason>> = {
     applies: ({ command }) => Object.keys(command.resumeData ?? {}).length > 0,
   },
 
-  "an application would move to an empty bucket": {
+  "an application would move to another bucket": {
     error: /\[DataLeftBehind\]|\[DataProtected\] .* takes its place/,
     applies: mayLeaveData,
+  },
+
+  "the revert of a new name would stay on the new bucket": {
+    error: /\[DataLeftBehind\] .* keeps the name/,
+    applies: mayKeepName,
   },
 
   "a replacement would delete protected data": {

@@ -103,6 +103,8 @@ export interface StackModel {
   readonly confirmedNames: Set<Address>;
   /** The buckets that the administrator has created for someone else, under the name of a bucket that the stack had. */
   readonly namesakes: Set<Address>;
+  /** The buckets that each slot has had in the state, as `<slot> <name>`. */
+  readonly formerBuckets: Set<string>;
   /** Buckets whose last applied declaration had the policy `Retain`, whatever the state says. */
   readonly retained: Set<Address>;
   /** Buckets that the user has asked to delete, and that a run has given up for good without deleting them. */

@@ -75,6 +75,16 @@ export const nameAdvice: readonly Advice[] = [
     }),
   ),
   on("resumeData", ({ session }, entry) => session.resumeData(entry)),
+  on(
+    "set",
+    (user, { input, value }) =>
+      user.stop.code === "DataLeftBehind" &&
+      ["name", "bucketName"].includes(input) &&
+      user.session.edit((program) => {
+        const subject = subjectsOf(user, program).find(({ bucket }) => bucket === undefined);
+        Object.assign(subject ?? {}, { bucket: value });
+      }),
+  ),
   on("leaveData", ({ session }, move) => session.leaveData(move)),
   on("addAlias", (user, { urn, former, alias }) => {
     if (!(user.stop.code !== "ForeignObject")) return false;
