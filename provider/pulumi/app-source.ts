@@ -1,5 +1,6 @@
 import type { RunContext } from "../run/context";
 import { CosiError, revert } from "../util/errors";
+import { thisStackOnly } from "../util/leave-data";
 import { isAppBucketUrn } from "../util/type-token";
 import { readRecord, readString } from "../util/values";
 
@@ -52,7 +53,7 @@ export async function sourceChanged(
           `${change}, which would provide a new, empty bucket.`,
           revert(),
           after === "driver"
-            ? "To keep the bucket, also set existingBucketId to its name (docs/app-bucket.md#change-from-a-class-to-a-driver)."
+            ? `To keep the bucket, also set existingBucketId to its name (docs/app-bucket.md#change-from-a-class-to-a-driver). ${thisStackOnly}`
             : "",
           `To migrate, declare a second AppBucket, copy the data${data === "provided" ? "" : " if there is any"}, and then remove this one.`,
         ];

@@ -10,6 +10,7 @@ import { sourceChangeOf, sourceChanged, type SourceChange } from "../../pulumi/a
 import type { CompleteProvider } from "../../pulumi/hosted";
 import type { RunContext } from "../../run/context";
 import { CosiError, revert, step } from "../../util/errors";
+import { thisStackOnly } from "../../util/leave-data";
 import { belowStack, isAppBucketUrn } from "../../util/type-token";
 import { isUnknown } from "../../util/values";
 import type { BucketInputs } from "../bucket/state";
@@ -48,6 +49,7 @@ async function planHandover(
         do: "adopt",
         bucketId: own,
       }),
+      thisStackOnly,
       "To use another bucket, declare a second AppBucket.",
     ]);
   }
