@@ -178,6 +178,33 @@ describe("a destroy after a failed update has stored a Driver's new address, wit
     assert.deepEqual(await works(logins, next), [false, false]);
   });
 
+  it("keeps a login that an access of another Driver uses at the new address", async () => {
+    const logins = await failMove(next);
+    const { host, port, user, password } = next;
+    const { PGUSER: accountId, ...login } = logins[1] ?? {};
+    const existingAccount = {
+      accountId,
+      credentials: { postgres: { ...login, PGUSER: accountId, PGPORT: String(port) } },
+    };
+    const source = `
+      const cosi = require("pulumi-cosi");
+      const driver = new cosi.Driver("next", ${JSON.stringify({ postgres: { host, port, user, password, sslMode: "disable" } })});
+      const deployment = new cosi.Deployment("copy", { driver, existingDeploymentId: "${name}" });
+      new cosi.DeploymentAccess("kept", { deployment, existingAccount: ${JSON.stringify(existingAccount)} });`;
+    // Both servers have a login with this ID, so the revoke at the old one needs the confirmation.
+    const variables = { PULUMI_COSI_DISTINCT_IDS: String(accountId) };
+    const declared = [{ type: "Script", name: "program", args: { source } }];
+    const { status, output } = await engine.run({ command: "up", program: declared, variables });
+    assert.equal(status, "succeeded", output);
+    assert.deepEqual(
+      [await works(logins, old), await works(logins, next)],
+      [
+        [false, false],
+        [false, true],
+      ],
+    );
+  });
+
   it("keeps the logins of another owner", async () => {
     const logins = await failMove(
       next,

@@ -93,6 +93,21 @@ for (const version of [15, 18] as const) {
       await run(reader, "SELECT note()");
     });
 
+    it("may no longer write after the revoke of a last login that was dropped by hand", async () => {
+      await run(server.migrator, "CREATE TABLE log (n int)");
+      const first = await server.grant({});
+      await run(
+        first,
+        "CREATE FUNCTION note() RETURNS void LANGUAGE sql SECURITY DEFINER AS 'INSERT INTO log VALUES (1)'",
+      );
+      const [last, reader] = [await server.rotate(first), await server.grant({ mode: "readonly" })];
+      await run(reader, "SELECT note()");
+      await server.superuser.query(`DROP OWNED BY "${last.user}"; DROP ROLE "${last.user}"`, server.database);
+      await run(reader, "SELECT note()");
+      await server.revoke(last);
+      assert.equal(await codeOf(reader, "SELECT note()"), denied);
+    });
+
     it("keeps no grant to the login's name, but the advice of the grant and of status does", async () => {
       const uses = [
         "TABLE whole",
