@@ -7,6 +7,7 @@ import { clusterEntryOf, type ClusterEntry } from "../kubernetes/cluster-entry";
 import { fieldAt, listAt, stringAt } from "../kubernetes/fields";
 import { pathOf, secretKind, type KubernetesKind, type ObjectReference } from "../kubernetes/object";
 import { decodeState } from "../pulumi/state-properties";
+import { cliOptions, type CliOptions } from "../util/cli-options";
 import { engineAddress } from "../util/host-process";
 import { findRunningCli } from "../util/running-cli";
 import {
@@ -47,7 +48,7 @@ export class StackState {
   #parsed: readonly [unknown[], ExportedState] | undefined;
   #unconfirmed: Promise<unknown[] | undefined> | undefined;
   readonly #later = new Map<string, Promise<ExportedState | undefined>>();
-  #skippingOption: Promise<string | undefined> | undefined;
+  #options: Promise<CliOptions> | undefined;
 
   /**
    * Returns the stack's state, or `undefined` if it is unknown. Unknown does not mean empty.
@@ -102,14 +103,24 @@ export class StackState {
   }
 
   /** The option, such as `--target`, with which this run skips resources of the state. It does not start the CLI. */
-  skippingOption(): Promise<string | undefined> {
-    if (!this.exists) return Promise.resolve(undefined);
-    return (this.#skippingOption ??= findRunningCli().then((cli) => cli?.skippingOption));
+  async skippingOption(): Promise<string | undefined> {
+    return (await this.#cliOptions())?.skippingOption;
+  }
+
+  /** True if this run also deletes protected resources. */
+  async ignoresProtect(): Promise<boolean> {
+    return (await this.#cliOptions())?.ignoresProtect === true;
+  }
+
+  async #cliOptions(): Promise<CliOptions | undefined> {
+    if (!this.exists) return undefined;
+    return (this.#options ??= findRunningCli().then((cli) => cliOptions(cli?.args ?? [])));
   }
 
   /** False only if this run is known to accept inputs that differ from its preview's. It does not start the CLI. */
   async mayFollowPlan(): Promise<boolean> {
-    return (await findRunningCli())?.followsPlan ?? true;
+    const cli = await findRunningCli();
+    return cli === undefined || cliOptions(cli.args).followsPlan;
   }
 
   /** True if a stored Secret belongs to the component with this URN below the stack, under its name or an alias. */
@@ -132,7 +143,7 @@ export class StackState {
     const cli = await findRunningCli();
     if (cli === undefined && engineAddress() === undefined) return undefined;
     // The name in a URN lacks the organization, and could select a stack of the user's default organization.
-    const stack = name ?? cli?.stack;
+    const stack = name ?? cliOptions(cli?.args ?? []).stack;
     const args = ["stack", "export", "--non-interactive", ...(stack ? [`--stack=${stack}`] : [])];
     const env = { ...process.env, PULUMI_SKIP_UPDATE_CHECK: "true" };
     // A provider runs in the folder of `main`, but a relative backend URL starts at the CLI's.
@@ -176,6 +187,9 @@ interface Entry extends StoredPosition {
   /** It is already deleted, and its successor has not been created. */
   readonly isPendingReplacement: boolean;
   readonly retainOnDelete: boolean;
+  readonly isProtected: boolean;
+  /** The URNs of everything that Pulumi keeps for as long as it keeps this entry. */
+  readonly requires: readonly unknown[];
   /** The program only reads it, with `get`. */
   readonly isExternal: boolean;
   readonly hasReplaceWith: boolean;
@@ -237,11 +251,17 @@ export class ExportedState {
 
   /** The buckets and databases with their users, without those that a replacement has released. */
   data(): DataGraph {
-    return (this.#data ??= new DataGraph(
-      this.#entries
-        .filter(({ isPendingDelete, isPendingReplacement }) => !isPendingDelete && !isPendingReplacement)
-        .map((entry) => ({ ...entry, outputs: decodeState(entry.outputs) })),
-    ));
+    return (this.#data ??= dataIn(this.#entries));
+  }
+
+  /** The part of {@link data} that has the option `protect`. It can include what any protected resource depends on. */
+  protectedData({ withDependencies }: { readonly withDependencies: boolean }): DataGraph {
+    const byUrn = Map.groupBy(this.#entries, ({ urn }): unknown => urn);
+    const kept = new Set(this.#entries.filter(({ isProtected }) => isProtected));
+    // The iteration includes the entries that it adds.
+    for (const { requires } of withDependencies ? kept : [])
+      for (const entry of requires.flatMap((urn) => byUrn.get(urn) ?? [])) kept.add(entry);
+    return dataIn([...kept]);
   }
 
   /** True if any resource has this Pulumi ID. For a bucket or a database, that is the name sent to the driver. */
@@ -548,6 +568,14 @@ export function resourceUrnOf({ urn, parent, type }: StoredPosition): string {
   return isOwnDynamicType(type) && isOwnComponentUrn(parent) ? parent : urn;
 }
 
+function dataIn(entries: readonly Entry[]): DataGraph {
+  return new DataGraph(
+    entries
+      .filter(({ isPendingDelete, isPendingReplacement }) => !isPendingDelete && !isPendingReplacement)
+      .map((entry) => ({ ...entry, outputs: decodeState(entry.outputs) })),
+  );
+}
+
 function parseEntry(resource: unknown): Entry {
   const entry = readRecord(resource);
   const byProperty = entry["propertyDependencies"];
@@ -563,6 +591,15 @@ function parseEntry(resource: unknown): Entry {
     isPendingDelete: entry["delete"] === true,
     isPendingReplacement: entry["pendingReplacement"] === true,
     retainOnDelete: entry["retainOnDelete"] === true,
+    isProtected: entry["protect"] === true,
+    requires: [
+      entry["parent"],
+      entry["deletedWith"],
+      stringAt(entry, "provider")?.replace(/::[^:]*$/, ""),
+      ...listAt(entry, "dependencies"),
+      ...listAt(entry, "replaceWith"),
+      ...Object.values(readRecord(entry["propertyDependencies"])).flat(),
+    ],
     isExternal: entry["external"] === true,
     hasReplaceWith: listAt(entry, "replaceWith").length > 0,
     inputs: readRecord(entry["inputs"]),

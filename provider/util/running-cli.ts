@@ -1,18 +1,13 @@
 import { execFile } from "node:child_process";
 import { readFile, readlink } from "node:fs/promises";
 import { basename, isAbsolute } from "node:path";
-import { parseArgs, promisify } from "node:util";
+import { promisify } from "node:util";
 
 /** The Pulumi CLI that started this process. */
 export interface RunningCli {
   readonly command: string;
   readonly isDestroy: boolean;
-  /** Its `--stack` option. Without one, it works on the selected stack. */
-  readonly stack: string | undefined;
-  /** The option with which it skips some resources of the stack, if any. */
-  readonly skippingOption: string | undefined;
-  /** It rejects any step that differs from a preview's plan. */
-  readonly followsPlan: boolean;
+  readonly args: readonly string[];
   /** Its working directory, if that can be read. */
   readonly folder: string | undefined;
 }
@@ -27,26 +22,12 @@ export async function findRunningCli(): Promise<RunningCli | undefined> {
       const command = isAbsolute(program) ? program : basename(program);
       const folder = await table.folder(pid).catch(() => undefined);
       const args = await table.args(pid);
-      return { command, isDestroy: isDestroy(args), ...optionsIn(args), folder };
+      return { command, isDestroy: isDestroy(args), args, folder };
     }
   } catch {
     // The search has reached another user's process, or the system has no process table that it can read.
   }
   return undefined;
-}
-
-function optionsIn(args: string[]): Pick<RunningCli, "stack" | "skippingOption" | "followsPlan"> {
-  const options = { stack: { type: "string", short: "s" }, target: { type: "string", short: "t" } } as const;
-  const { values } = parseArgs({ args, options, strict: false });
-  const skipping = ["target", "target-replace", "exclude"].find((name) => name in values);
-  return {
-    stack: typeof values.stack === "string" ? values.stack.replace(/^=/, "") : undefined,
-    skippingOption: skipping && `--${skipping}`,
-    // In its experimental mode, `pulumi up` makes a plan of its own preview.
-    followsPlan:
-      ["plan", "strict"].some((name) => name in values) ||
-      ["PULUMI_OPTION_PLAN", "PULUMI_OPTION_STRICT", "PULUMI_EXPERIMENTAL"].some((name) => process.env[name]),
-  };
 }
 
 /** The CLI's global options that take no value. Before the subcommand, it gives every other option one. */

@@ -66,7 +66,8 @@ describe("the reader of the stack's state, under a fake CLI", function () {
       assert.equal(await optionOf(...args), "--target");
     assert.equal(await optionOf("--target-replace", urn), "--target-replace");
     assert.equal(await optionOf("-s", "test", `--exclude=${urn}`), "--exclude");
-    assert.equal(await optionOf("-stest", "--replace", urn, "--exclude-protected"), "unknown");
+    assert.equal(await optionOf("-stest", "--exclude-protected"), "--exclude-protected");
+    assert.equal(await optionOf("-stest", "--replace", urn), "unknown");
   });
 
   it("finds whether the running CLI follows a plan", async () => {

@@ -90,6 +90,69 @@ describe("the delete of data in a run that skips resources [DATA-016]", () => {
     }
   });
 
+  describe("with protected resources", () => {
+    const app = entry(adopter);
+    const between = { urn: "urn:pulumi:prod::shop::test:index:Thing::between", dependencies: [app.urn] };
+    const protectedBy = (links: object) => [
+      entry(owner),
+      app,
+      between,
+      { urn: "urn:pulumi:prod::shop::test:index:Thing::web", protect: true, ...links },
+    ];
+    const direct = [entry(owner), { ...app, protect: true }];
+    const run = (state: unknown[] | undefined, option: string | undefined) => {
+      begin(state);
+      ctx.state.skippingOption = () => Promise.resolve(option);
+    };
+    const isKept = () =>
+      assert.rejects(
+        rejectSkippedUser(ctx, owner),
+        /\[OwnershipUnclear\] The bucket photos was not deleted: ".*::app" uses it too, and is protected.*pulumi state protect <URN of the bucket>.*--exclude-protected/,
+      );
+
+    for (const option of ["--exclude-protected", "PULUMI_OPTION_EXCLUDE_PROTECTED", undefined]) {
+      it(`stops a destroy with ${option ?? "no option"} for a protected adopter, and for one that is a dependency`, async () => {
+        const links = [
+          { dependencies: [between.urn] },
+          { propertyDependencies: { spec: [between.urn] } },
+          { parent: between.urn },
+          { deletedWith: between.urn },
+          { replaceWith: [between.urn] },
+          { provider: `${between.urn}::an-id` },
+        ];
+        for (const state of [direct, ...links.map(protectedBy)]) {
+          run(state, option);
+          await isKept();
+        }
+      });
+
+      it(`passes a destroy with ${option ?? "no option"} that goes on to delete the adopter`, async () => {
+        run(protectedBy({}), option);
+        await rejectSkippedUser(ctx, owner);
+      });
+    }
+
+    it("counts only the adopter's own protection in an update, which can change dependencies", async () => {
+      run(protectedBy({ dependencies: [app.urn] }), undefined);
+      ctx.settingWriters.hasCheckedDriver = true;
+      await rejectSkippedUser(ctx, owner);
+      run(direct, undefined);
+      ctx.settingWriters.hasCheckedDriver = true;
+      await isKept();
+    });
+
+    it("passes with --ignore-protect", async () => {
+      run(direct, undefined);
+      ctx.state.ignoresProtect = () => Promise.resolve(true);
+      await rejectSkippedUser(ctx, owner);
+    });
+
+    it("stops --exclude-protected if the state is unknown", async () => {
+      run(undefined, "--exclude-protected");
+      await assert.rejects(rejectSkippedUser(ctx, owner), /could not be checked.* Run that command/);
+    });
+  });
+
   it("does not need the state in a full update, or if no data is deleted", async () => {
     begin(undefined, false);
     await rejectSkippedUser(ctx, owner);
