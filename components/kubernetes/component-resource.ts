@@ -1,6 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { Limits } from "../../provider/pulumi/inputs/limits";
 import { guardLimits } from "../../provider/pulumi/inputs/missing-outputs";
+import { noteGivenSettings } from "../../provider/pulumi/inputs/unset-filters";
 import { beginComponent, declaredStops, declareStop, endComponent } from "../../provider/pulumi/program-stop";
 import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
 import {
@@ -71,6 +72,7 @@ export function guardedArguments<Args>(component: ComponentResource, given: Args
   const { type = "", name = "" } = registrations.get(component) ?? {};
   const { args, stop } = guardLimits(`${classNameOf(type)} ${name}`, given, exceptions, applyKeepingSource);
   if (stop !== undefined) declareStop(component, stop);
+  noteGivenSettings(component, given);
   // A claim or an access takes the values of its class from the program, also if `--target` skips the class.
   for (const [key, value] of Object.entries(isRecord(given) ? given : {}))
     if (key.endsWith("Class") && isRecord(value)) declareStop(component, ...declaredStops(value));

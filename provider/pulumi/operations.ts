@@ -42,6 +42,7 @@ const optionNames: readonly string[] = [
   "bucketRecord",
   "sharedSettings",
   "__ignoresFilters",
+  "__unsetFilters",
 ] satisfies (keyof Options)[];
 
 /** Shows each call to `ctx.steps`, and passes its answer to the method. */

@@ -46,6 +46,16 @@ export interface Options {
   readonly sharedSettings?: readonly string[];
   /** `ignoreChanges` covers a bucket's lifecycle filters, so they can come from a refresh instead of the program. */
   readonly __ignoresFilters?: boolean;
+  readonly __unsetFilters?: readonly UnsetFilter[];
+}
+
+/** A filter of `settings.lifecycleRules` that the program has written, but whose value is `undefined`. */
+export interface UnsetFilter {
+  /** The index of its rule. */
+  readonly rule: number;
+  readonly path: string;
+  /** Its value for "none" as JSON, if it has one. */
+  readonly none?: string;
 }
 
 /** What the calls of this run have shown about one resource. */

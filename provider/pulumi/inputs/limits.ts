@@ -11,6 +11,8 @@ export interface Limit {
   readonly isNonePlain?: true;
   /** That value also resets a setting that was made outside Pulumi, which an omitted input does not. */
   readonly resets?: true;
+  /** It narrows an expiry, so a plain `undefined` counts as missing too. See `unset-filters.ts`. */
+  readonly isFilter?: true;
   /** Only its parts are guarded. */
   readonly isContainer?: true;
   readonly members?: Limits;
@@ -21,6 +23,7 @@ export interface Limit {
 export type Limits = Readonly<Record<string, Limit | undefined>>;
 
 const omitted = (none: unknown): Limit => ({ none, omitsNone: true });
+const filter = (limit: Limit): Limit => ({ ...limit, isFilter: true });
 const within = (members: Limits): Limit => ({ isContainer: true, members });
 const listOf = (members: Limits): Limit => ({ isContainer: true, each: within(members) });
 
@@ -33,7 +36,7 @@ export const decidingText: Limit = { ...optionalText, isNonePlain: true };
 /** The claim that alone may bind a static bucket or deployment. */
 export const reservation: Limit = { members: { namespace: {}, name: {} } };
 
-/** Only the driver knows which of its parameters are limits, so all are guarded. Each tag of a filter is one. */
+/** Only the driver knows which of its parameters are limits, so all are guarded. */
 const map: Limit = { none: {}, each: {} };
 
 const policy: Limit = { none: "Retain" };
@@ -46,11 +49,11 @@ const settings: Limit = {
     policy: { none: "", resets: true },
     lifecycleRules: listOf({
       enabled: { none: true },
-      prefix: { none: "" },
-      tags: map,
-      objectSizeGreaterThan: omitted(0),
-      objectSizeLessThan: omitted(0),
-      newerNoncurrentVersions: omitted(0),
+      prefix: filter({ none: "" }),
+      tags: filter({ none: {}, each: filter({}) }),
+      objectSizeGreaterThan: filter(omitted(0)),
+      objectSizeLessThan: filter(omitted(0)),
+      newerNoncurrentVersions: filter(omitted(0)),
     }),
     // An empty `objectLock` enables the lock for good.
     objectLock: { ...omitted({ mode: "OFF" }), members: { mode: optionalText, days: omitted(0) } },

@@ -4,10 +4,9 @@ import * as pulumi from "@pulumi/pulumi";
 import { isSecretOutput, plain, sameValue, secretOutput } from "../../util/values";
 import { unknownOutput } from "../derive";
 import { isDeclaredByComponent, stopInput, type ProgramStop } from "../program-stop";
-import { internalsOf, valueWithoutDependencies } from "../sdk-workarounds";
+import { partsOf, searchLimits, type Place } from "./limit-search";
 import { limits, type Limit, type Limits } from "./limits";
 import { isMap, isUnresolved } from "./value-kinds";
-import { pathTo } from "./value-problems";
 
 /** Applies `convert` to the value of an output. */
 export type MapOutput = (
@@ -16,11 +15,6 @@ export type MapOutput = (
 ) => pulumi.Output<unknown>;
 
 const applying: MapOutput = (output, convert) => output.apply(convert);
-
-interface Missing {
-  readonly path: string;
-  readonly limit: Limit;
-}
 
 /**
  * Returns the arguments to work with, and the stop for their missing outputs.
@@ -37,7 +31,11 @@ export function guardLimits<Args>(
   const root: Limit = { members: { ...limits, ...exceptions } };
   if (!isMap(given)) return { args: given };
   const args = withoutNones(given, root, mapOutput) as Args;
-  const searches = missingIn(given, root, "");
+  const searches = searchLimits(
+    given,
+    root,
+    (value, limit, isResolved) => isResolved && isMissing(value, limit),
+  );
   if (searches.length === 0) return { args };
   return { args, stop: Promise.all(searches).then((found) => stopFor(subject, found.flat())) };
 }
@@ -97,36 +95,7 @@ function isMissing(resolved: unknown, { isContainer }: Limit): boolean {
   return !isContainer && (resolved ?? null) === null;
 }
 
-/** One search for each output or promise. An `undefined` inside the value of one is an omitted input. */
-function missingIn(value: unknown, limit: Limit, path: string): Promise<Missing[]>[] {
-  if (!isUnresolved(value)) {
-    const pathOf = (key: string) =>
-      Array.isArray(value) ? `${path}[${key}]` : path === "" ? key : pathTo(path, key);
-    return partsOf(value, limit).flatMap((part) => missingIn(part.value, part.limit, pathOf(part.key)));
-  }
-  const search = async (): Promise<Missing[]> => {
-    const isOutput = pulumi.Output.isInstance(value);
-    if (isOutput && !(await internalsOf(value).isKnown)) return [];
-    const resolved: unknown = await (isOutput ? valueWithoutDependencies(value) : value);
-    if (isMissing(resolved, limit)) return [{ path, limit }];
-    return (await Promise.all(missingIn(resolved, limit, path))).flat();
-  };
-  // A failed output reports its error where it is consumed.
-  return [search().catch(() => [])];
-}
-
-function partsOf(
-  value: unknown,
-  { members = {}, each }: Limit,
-): { key: string; value: unknown; limit: Limit }[] {
-  if (!Array.isArray(value) && !isMap(value)) return [];
-  return Object.entries<unknown>(value).flatMap(([key, part]) => {
-    const limit = Object.hasOwn(members, key) ? members[key] : each;
-    return limit === undefined ? [] : [{ key, value: part, limit }];
-  });
-}
-
-function stopFor(subject: string, found: readonly Missing[]): ProgramStop | undefined {
+function stopFor(subject: string, found: readonly Place[]): ProgramStop | undefined {
   if (found.length === 0) return undefined;
   const paths = found.map(({ path }) => path).join(", ");
   const text =
@@ -136,7 +105,7 @@ function stopFor(subject: string, found: readonly Missing[]): ProgramStop | unde
   return { code: "MissingOutput", text };
 }
 
-function adviceFor({ path, limit: { none, isNonePlain, resets } }: Missing): string {
+function adviceFor({ path, limit: { none, isNonePlain, resets } }: Place): string {
   if (none === undefined) return `omit ${path}`;
   const literal = JSON.stringify(none).replace(/^\{"(\w+)":(.*)\}$/, "{ $1: $2 }");
   const written = `write ${path}: ${literal}`;

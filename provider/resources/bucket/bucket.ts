@@ -14,6 +14,7 @@ import { isSecretInput } from "../../pulumi/secret-input";
 import { requireArguments } from "../../pulumi/inputs/arguments";
 import { dataName } from "../../pulumi/inputs/limits";
 import { withGuardedLimits } from "../../pulumi/inputs/missing-outputs";
+import { unsetFiltersInput } from "../../pulumi/inputs/unset-filters";
 import type { BucketObjects } from "../../lifecycle/model";
 import { announceRetain } from "./retain-notice-resource";
 import { sharedSettingsInput } from "./settings/shared-settings";
@@ -188,6 +189,7 @@ export class Bucket extends DynamicResource {
 
   constructor(name: string, args: BucketArgs, opts: pulumi.CustomResourceOptions = {}) {
     requireArguments("Bucket", name, args);
+    const unsetFilters = unsetFiltersInput(args, opts);
     args = withGuardedLimits(`Bucket ${name}`, args, opts, dataName);
     rejectDeletedWith("Bucket", name, opts);
     const outputs = {
@@ -210,6 +212,7 @@ export class Bucket extends DynamicResource {
       secretSettings: isSecretInput(args.settings),
       sharedSettings: sharedSettingsInput(args),
       ...(ignoresFilters(opts.ignoreChanges) && { __ignoresFilters: true }),
+      ...unsetFilters,
       nameIsSecret: isSecretInput([args.name, args.existingBucketId]),
       plainEndpoint: hasPlainEndpoint(driver.reference()),
       logicalName: name,

@@ -6,13 +6,21 @@ import { programWith } from "../../support/programs/every-model";
 import { expiringObjects, seedObjects } from "../../support/sequences/stores/test-store";
 
 /** How the program gives an input. */
-type Form = "narrow" | "narrow output" | "none" | "none output" | "omitted" | "missing";
+type Form = "narrow" | "narrow output" | "none" | "none output" | "omitted" | "missing" | "unset";
 
 /** The narrow value of each input, and its value for "none". */
 const values = { prefix: ["data/", ""], allowDelete: [false, true], filter: ["tmp/", ""] } as const;
 type Forms = Record<keyof typeof values, Form>;
 
-const form = fc.constantFrom<Form>("narrow", "narrow output", "none", "none output", "omitted", "missing");
+const form = fc.constantFrom<Form>(
+  "narrow",
+  "narrow output",
+  "none",
+  "none output",
+  "omitted",
+  "missing",
+  "unset",
+);
 const step = fc.record({
   input: fc.constantFrom("prefix", "allowDelete", "filter"),
   form,
@@ -26,6 +34,7 @@ function programOf(forms: Forms, ruleId: number) {
     const given = forms[input];
     const value = values[input][isNarrow(given) ? 0 : 1];
     if (given === "omitted") return undefined;
+    if (given === "unset") return { $unset: true };
     return given === "missing" ? { $output: null } : given.endsWith("output") ? { $output: value } : value;
   };
   const lifecycleRules = [{ id: `rule-${ruleId}`, expirationDays: 1, prefix: valueOf("filter") }];
@@ -57,7 +66,8 @@ describe("generated sequences of limits that go missing, in memory", () => {
       await up(programOf(forms, ruleId));
       for (const { input, form: next, command } of await fc.sample(step, { seed, numRuns: 12 })) {
         forms = { ...forms, [input]: next };
-        if (Object.values(forms).includes("missing")) {
+        const losesFilter = forms.filter === "unset" && isNarrow(deployed.filter);
+        if (Object.values(forms).includes("missing") || losesFilter) {
           assertCode(await failingUp(programOf(forms, ruleId), command), "MissingOutput");
         } else {
           if (isNarrow(deployed.filter) && !isNarrow(forms.filter)) {

@@ -57,7 +57,7 @@ import { targetOf } from "../target";
 import { validateSettings } from "./validate-settings";
 import { select, split } from "../../../util/select";
 import { storeAddress } from "../checking/store-name";
-import { withDeclaredRules } from "./declared-rules";
+import { guardNewFilters, withDeclaredRules } from "./declared-rules";
 
 /** Adds the problems of the settings to the result of `check`. */
 export function checkSettings(
@@ -69,6 +69,7 @@ export function checkSettings(
 ): pulumi.dynamic.CheckResult<BucketInputs> {
   if (hasIdlePurge(news) && !hasIdlePurge(olds)) warnOfIdlePurge(ctx, inputs.name ?? news.logicalName);
   const failures = [...earlier, ...checkValues(ctx, olds, news)];
+  if (failures.length === 0) guardNewFilters(inputs, history);
   return { inputs, failures: failures.length > 0 ? failures : checkSoleWriter(ctx, inputs, history) };
 }
 

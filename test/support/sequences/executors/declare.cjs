@@ -39,6 +39,7 @@ module.exports = function declare(declarations) {
     if (typeof value !== "object" || value === null) return value;
     if (value.$secret !== undefined) return pulumi.secret(value.$secret);
     if ("$output" in value) return pulumi.output(resolve(value.$output) ?? undefined);
+    if ("$unset" in value) return undefined;
     if ("$late" in value) return pulumi.output(pulumi.runtime.isDryRun() ? pulumi.unknown : value.$late);
     if (value.$resource !== undefined) {
       const resource = resources.get(value.$resource);

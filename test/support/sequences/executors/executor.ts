@@ -9,7 +9,7 @@ export interface Reference {
 
 /**
  * A resource of the program, as JSON. Arguments and options can contain references, `{ $output: value }`, and
- * `{ $late: value }` for an output that a preview does not know.
+ * `{ $late: value }` for an output that a preview does not know. A member `{ $unset: true }` is present, but `undefined`.
  */
 export interface Declaration {
   /** The path of a class that `pulumi-cosi` exports, `FakeWorkload`, `Parent` or `Script`. */
