@@ -177,6 +177,12 @@ export const presenceMetadata = "pulumi-cosi-presence";
 export const presences = ["present", "missing", "unproven"] as const;
 export type Presence = (typeof presences)[number];
 
+/**
+ * Trailer of a call that has read the ownership record of one bucket. Its opaque value changes with the bucket's owner,
+ * and a bucket without an owner has one too. Releases up to 0.12.0 do not send it.
+ */
+export const bucketOwnerMetadata = "pulumi-cosi-bucket-owner";
+
 /** Trailer with the {@link RecordState} of a bucket that is `present`. Absent if the store may keep no records. */
 export const recordMetadata = "pulumi-cosi-record";
 

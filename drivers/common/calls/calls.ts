@@ -13,6 +13,7 @@ import {
   unrecordedBucketMetadata,
   unrecordedMetadata,
   warningMetadata,
+  bucketOwnerMetadata,
   driverWarningMetadata,
   wrongStoreMetadata,
 } from "../../../provider/contracts/metadata";
@@ -179,6 +180,8 @@ export class Calls {
       this.log.info("warning", { rpc: call.rpc, ...call.subject(request), warning });
       trailers.add(warningMetadata, Buffer.from(warning));
     }
+    const { bucketOwner } = ownerGuard;
+    if (owners !== undefined && bucketOwner !== undefined) trailers.set(bucketOwnerMetadata, bucketOwner);
     // Without a bucket, the response would not show that the caller's resource is in this store.
     const wantsStore = (owner ?? store) !== undefined || (owners !== undefined && ownerGuard.hasSeenBucket);
     if (this.guard !== undefined && wantsStore) {

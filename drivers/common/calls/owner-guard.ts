@@ -1,6 +1,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { unrecordedBucketCause } from "../../../provider/contracts/driver-texts";
 import { type ExpectedOwners, type OwnedKind, inheritedPolicy } from "../../../provider/contracts/metadata";
+import { sha256 } from "../../../provider/util/values";
 import { DriverError, type DriverErrorOptions } from "../driver-error";
 import { quote } from "../text";
 
@@ -136,6 +137,12 @@ export class OwnerGuard {
   /** True if the call found a bucket in the store. */
   get hasSeenBucket(): boolean {
     return this.#owners.bucket.size > 0;
+  }
+
+  /** The value of `bucketOwnerMetadata`. It is a digest, because a record can have any text. */
+  get bucketOwner(): string | undefined {
+    const owners = [...this.#owners.bucket.values()];
+    return owners.length === 1 ? sha256(JSON.stringify(owners), 16) : undefined;
   }
 
   /** True if the caller expects to own a bucket that this call has found without an owner. */

@@ -3,7 +3,7 @@ import * as cosi from "pulumi-cosi";
 import { driver } from "./store";
 
 // `pulumi-cosi inventory --claims` shows the name of each team's bucket.
-// Settings stay in force when their entry is removed. To turn them off, first set the entry to {} and run `pulumi up`.
+// Most settings stay in force when their entry is removed. To turn them off, first set it to {} and run `pulumi up`.
 const buckets: Record<string, cosi.BucketSettings> = {
   // "bucket-5f0e7a52-6a0f-4f6e-9a59-0d8b5b8d3c11": { quota: { maxSize: "50Gi" } },
 };

@@ -39,8 +39,13 @@ export function isReservedTag(key: string): boolean {
 
 /** Compares one setting, ignoring the ways in which stores rewrite a value without changing its meaning. */
 export function sameSetting(field: SettingField, a: WireSettings, b: WireSettings): boolean {
+  return comparableSetting(field, a) === comparableSetting(field, b);
+}
+
+/** The text that {@link sameSetting} compares. The state has digests of it, so a change makes such values differ. */
+export function comparableSetting(field: SettingField, value: WireSettings): string {
   const { comparable = (settings: WireSettings) => settings[field] } = settingTable[field];
-  return unordered(comparable(a)) === unordered(comparable(b));
+  return unordered(comparable(value));
 }
 
 /** True if a value, in a program or a message, changes how the bucket behaves. */

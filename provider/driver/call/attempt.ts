@@ -8,6 +8,7 @@ import { withoutOwnSocket, type Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import {
+  bucketOwnerMetadata,
   callMetadata,
   driverWarningMetadata,
   expectedOwnersMetadata,
@@ -92,6 +93,8 @@ async function sendOnce<Request, Reply>(
       if (settings.store !== undefined && presence !== undefined) settings.store.presence = presence;
       const record = recordStates.find((value) => value === trailers.get(recordMetadata)[0]);
       if (settings.store !== undefined && record !== undefined) settings.store.record = record;
+      if (settings.store !== undefined)
+        settings.store.bucketOwner = trailers.get(bucketOwnerMetadata)[0]?.toString();
       for (const warning of trailers.get(driverWarningMetadata).map(String))
         log.warn("driver", endpoint.address, output?.mask(warning) ?? warning);
       settings.onTrailers?.(trailers);

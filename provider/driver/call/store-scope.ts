@@ -39,6 +39,8 @@ export interface StoreScope {
   presence?: Presence | "unknown";
   /** The ownership record of a bucket that is present, if the driver has compared it. */
   record?: RecordState;
+  /** Identifies the owner of the bucket that the last call was about, if the driver has reported one. */
+  bucketOwner?: string | undefined;
   /** The driver has rejected the create because the bucket exists, and the resource has taken that bucket anyway. */
   wasTaken?: boolean;
   /** The resource is being deleted, and the user has confirmed that its unreachable store no longer exists. */

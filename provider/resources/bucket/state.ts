@@ -20,6 +20,7 @@ import {
 } from "../../lifecycle/bucket-account";
 import type { RunContext } from "../../run/context";
 import { fixedParameters } from "../deployment/identity";
+import type { AddedSettings } from "../../contracts/extension/added-settings";
 import { databaseSettingNames, type DatabaseSettings } from "../../contracts/extension/database-settings";
 import type { SettingField } from "../../contracts/extension/fields";
 import type { Settings } from "../../contracts/extension/settings";
@@ -139,6 +140,8 @@ export interface BucketOutputs extends CheckedInputs, BucketAccountOutputs {
   __pendingParameters?: string[];
   /** The values that the bucket's settings had before this resource first overwrote them, as JSON. */
   __overwrittenSettings?: string;
+  /** The expiry and the public access that this resource has added to an adopted bucket that had none. */
+  __addedSettings?: AddedSettings;
   /** The program's `lifecycleRules` as JSON, from a refresh that finds other rules until the next update. */
   __declaredRules?: string;
   schemaVersion: number;

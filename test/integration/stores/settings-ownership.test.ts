@@ -346,6 +346,12 @@ describe("bucket settings that outlive or change their resource, on MinIO", func
       await s3.createBucket({ Bucket });
       await s3.putObject({ Bucket, Key: "photo", Body: "data" });
       const anonymousRead = async () => (await directFetch(`${store.endpoint}/${Bucket}/photo`)).status;
+      // An expiry and public access stay only if the bucket had them before.
+      const Rules = [
+        { ID: "old", Status: "Enabled" as const, Filter: { Prefix: "" }, Expiration: { Days: 9 } },
+      ];
+      await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } });
+      await s3.putBucketPolicy({ Bucket, Policy: policy.replace("${bucket}", Bucket) });
       const settings = { lifecycleRules, policy, tags: {} };
       const [wrong] = await apply(undefined, adopter(settings));
       beginRun();

@@ -164,13 +164,16 @@ describe("bucket settings with the Pulumi CLI", function () {
     stack.write(adoption(driver.endpoint, "-tmp"));
     const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps", "--show-sames"]);
     const { findings } = review(readPreview(preview, "the preview"));
-    const stays = "keeps settings.lifecycleRules, settings.tags, settings.publicRead: ";
+    const stays = "keeps settings.tags. ";
     assert.deepEqual(findings.flatMap(({ what, object }) => (what.includes(stays) ? [object] : [])).sort(), [
       "core",
       "plugin",
     ]);
     assert.deepEqual(warnedOf(await stack.succeed(up), stays), ["core", "plugin"]);
-    assert.equal((await s3.getBucketLifecycleConfiguration({ Bucket: "core" })).Rules?.length, 1);
+    for (const Bucket of ["core", "plugin"]) {
+      await assert.rejects(s3.getBucketLifecycleConfiguration({ Bucket }), /does not exist/);
+      await assert.rejects(s3.getBucketPolicy({ Bucket }), /does not exist/);
+    }
   });
 
   it("keeps a setting in force when --target names only the resource that gives it away", async function () {

@@ -3,7 +3,9 @@ import { once } from "node:events";
 import { get, type IncomingMessage } from "node:http";
 import { text } from "node:stream/consumers";
 import { PutBucketLifecycleConfigurationCommand } from "@aws-sdk/client-s3";
+import { hazards, type HazardField } from "../../../provider/contracts/extension/added-settings";
 import { extensionClient } from "../../../provider/contracts/extension/client";
+import { declaredFields } from "../../../provider/contracts/extension/declared";
 import type { Settings } from "../../../provider/contracts/extension/settings";
 import { connect } from "../../../provider/resources/driver/driver-reference";
 import { directFetch } from "../../../tools/local/direct-fetch";
@@ -201,6 +203,26 @@ for (const storeName of STORE_NAMES) {
           { ...program({ notifications }), driver: { ...driver(), seed: outputs["seed"] } },
         );
         assertCode(failures.join(), "UnsupportedFeature", "notifications");
+      });
+    }
+
+    for (const [feature, settings, lacking] of features) {
+      if (lacking.includes(storeName) || !/^(lifecycleRules|website|policy)$/.test(feature)) continue;
+      if (storeName === "versitygw" && rejectedByVersitygw.test(feature)) continue;
+      it(`removes the ${feature} that an adopter has added when it leaves [DATA-016]`, async () => {
+        await create();
+        inputs = { existingBucketId: name };
+        const state = await create(settings);
+        const [field = assert.fail()] = declaredFields(settings) as HazardField[];
+        const target = { bucket: name, subject: name, driverName: "s3.pulumi-cosi.dev" };
+        const isInForce = async () => {
+          const client = extensionClient(connect(ctx, driver()), target);
+          const stored = await client.getBucketSettings({ bucketId: name, fields: [field] });
+          return hazards[field].mayBeIn(stored.settings ?? assert.fail());
+        };
+        assert.equal(await isInForce(), true);
+        await printed(() => destroy(state));
+        assert.equal(await isInForce(), false);
       });
     }
 

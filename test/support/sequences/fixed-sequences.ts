@@ -206,6 +206,10 @@ export const recoverySequences: Readonly<Record<string, string>> = {
     staging up-failing-step at=1 of=bucket then=retry
     staging set slot=a setting=public-read; staging up-failing-step at=1 then=retry
     staging remove slot=a; staging up-failing-step at=1 on=delete then=retry`,
+  "the revert of an adoption that added an expiry and public access": `minio minio
+    staging admin-create bucket=photos; staging adopt slot=a bucket=photos setting=expire-all
+    staging set slot=a setting=public-read; staging up; staging remove slot=a; staging up
+    staging adopt slot=b bucket=photos setting=expire-tmp; staging up-in-outage at=1 lost-reply then=revert`,
   "a wider expiry by a second resource, and its revert": `minio minio
     staging add slot=a setting=expire-by-tag; staging up
     staging readopt slot=a setting=expire-all access=rw other-driver; staging up-in-outage at=2 then=revert`,

@@ -12,6 +12,7 @@ import { keyInvariants, keyMessages } from "./model/held-keys";
 import { restartInvariants } from "./model/restarts";
 import { invariants, recordOverdue } from "./model/invariants";
 import { knownFaults, knownLimits } from "./model/known-faults";
+import { addedHazardInvariants, recordAddedHazards } from "./model/added-hazards";
 import { lineageInvariants } from "./model/lineage";
 import { ownershipInvariants } from "./model/ownership";
 import { accessesOf, continues, namespaceOf, owns, type StoreName } from "./model/program";
@@ -125,6 +126,7 @@ export class InvariantChecker {
       ...keyInvariants,
       ...restartInvariants,
       ...recoveryInvariants,
+      ...addedHazardInvariants,
       ...adoptionInvariants,
       ...aliasInvariants,
       ...moveInvariants,
@@ -151,6 +153,7 @@ export class InvariantChecker {
     recordOverdue(run);
     this.#recordChanges(stack.name, run);
     recordHazards(run);
+    recordAddedHazards(run);
     for (const key of this.#keys.values()) {
       // A permitted rotation has passed the rights of the old key on.
       for (const address of key.stack === stack.name ? stack.namesakes : [])

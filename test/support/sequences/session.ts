@@ -94,7 +94,15 @@ export class Session {
       hasImported: false,
       hasTargeted: false,
     };
-    this.model = { name, program, inForce: [], state: [], ...memory, hazards: new Map() };
+    this.model = {
+      name,
+      program,
+      inForce: [],
+      state: [],
+      ...memory,
+      hazards: new Map(),
+      addedHazards: new Map(),
+    };
     checker.stacks.push(this.model);
   }
 

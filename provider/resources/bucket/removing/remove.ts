@@ -38,6 +38,7 @@ import { rejectSkippedUser } from "./skipped-users";
 import { adoptionAdvice } from "../creating/retained-data";
 import { warnOfRetainInProgram } from "../planning/retention";
 import { syncEmptyOnDelete, warnOfReleasedSettings } from "../settings/settings";
+import { undoAddedSettings } from "../settings/undo-added";
 import { type BucketInputs, type BucketOutputs } from "../state";
 import { dataNoun } from "../checking/store-name";
 import type { Secrets } from "../target";
@@ -109,8 +110,9 @@ export async function remove(ctx: RunContext, outputs: BucketOutputs, step: Step
   // A bucket that has lost its record has nothing to mark, and gets no write either.
   const isMarked = (isReleased && decision.reason !== "lostRecord") || isInherited;
   const release = isMarked ? await recordRelease(ctx, outputs, step) : {};
+  const released = isReleased ? await undoAddedSettings(ctx, outputs) : undefined;
   await lifecycle?.deleted(plan);
-  if (isReleased) warnOfReleasedSettings(ctx, outputs, step);
+  if (released !== undefined) warnOfReleasedSettings(ctx, released, step);
   if (decision.action === "retain") await reportRetained(ctx, outputs, decision.reason, release);
   else if (release.resumableBy !== undefined) await reportRetained(ctx, outputs, "inherited", release);
 }

@@ -41,8 +41,13 @@ export function resourceOf(bucket: BucketInputs): ResourceId {
   return identifyBucket(bucket).id;
 }
 
-export function settingOf({ driver, name, bucketId }: BucketOutputs, field: string): BucketSetting {
-  return { driver, ids: [name, bucketId ?? name], field };
+/** @param aliases The bucket's other names in the store. */
+export function settingOf(
+  { driver, name, bucketId }: BucketOutputs,
+  field: string,
+  aliases: readonly string[] = [],
+): BucketSetting {
+  return { driver, ids: [name, bucketId ?? name, ...aliases], field };
 }
 
 /**

@@ -16,6 +16,7 @@ import { CosiError, stepsOf } from "../../../util/errors";
 import { connect } from "../../driver/driver-reference";
 import { productOf } from "../../driver/store-limits";
 import { isUnconfirmed } from "../../missing-record/decision";
+import { AddedRecord } from "./added-record";
 import { aliasesOf } from "./aliases";
 import { isConfirmedNow } from "../checking/confirmation";
 import { appliesTo, isAdopted, knownFields, managedFields, resourceOf, settingOf } from "./managed-settings";
@@ -49,6 +50,7 @@ export class SettingsWriter {
    */
   readonly #postponed = new Set<SettingField>();
   #overwritten: Overwritten = {};
+  readonly #added: AddedRecord;
   /** The limits that the store had before this resource first wrote them. */
   readonly #storedLimits = new Map<QuotaField, number>();
 
@@ -65,6 +67,7 @@ export class SettingsWriter {
     this.#declared = declaredFields(settings);
     this.#wanted = toWire(settings, outs.bucketId);
     this.#managed = new Set(olds && managedFields(olds));
+    this.#added = new AddedRecord(olds, outs, this.#wanted);
     this.#applied = new AppliedSettings(
       olds && knownFields(ctx, olds, inputs),
       olds?.settings,
@@ -99,7 +102,11 @@ export class SettingsWriter {
     if (failure === undefined) await this.#readOverwritten(others);
     for (const field of others) failure ??= await this.#tryWrite(field, this.#wanted);
     if (failure !== undefined) throw this.#failed(failure.error, failure.field);
-    return this.#withPostponed(withOverwritten(outs, olds, this.#overwritten));
+    return this.#withPostponed(this.#outputs());
+  }
+
+  #outputs(): BucketOutputs {
+    return this.#added.addTo(withOverwritten(this.outs, this.olds, this.#overwritten));
   }
 
   /** Reads and reports the values that the first write of these settings will overwrite (DATA-013). */
@@ -112,10 +119,15 @@ export class SettingsWriter {
     const fields = this.#declared.filter(
       (field) => written.includes(field) && field !== "emptyOnDelete" && isFirstWrite(field),
     );
-    if (fields.length === 0) return;
+    const read = written.filter((field) => fields.includes(field) || this.#added.needsRead(field));
+    if (read.length === 0) return;
     try {
       const [wanted, bucketId] = [this.#wanted, this.#bucketId];
-      const { settings: stored = wanted } = await this.#client().getBucketSettings({ bucketId, fields });
+      const { settings: stored = wanted } = await this.#client().getBucketSettings({
+        bucketId,
+        fields: read,
+      });
+      this.#added.noteRead(read, stored, storeScope.getStore()?.bucketOwner);
       for (const field of fields.filter(isQuotaField)) this.#storedLimits.set(field, stored[field]);
       const isProtected = inputs.protectData && isAdopted(outs);
       const found = reportOverwritten(ctx, inputs.name, { fields, stored, wanted, isProtected });
@@ -136,7 +148,10 @@ export class SettingsWriter {
       await this.ctx.settingWriters.lock.run(this.#bucketId, () => this.#write(field, value));
       return undefined;
     } catch (error) {
-      if (outcomeIsUnknown(error)) this.#managed.add(field);
+      if (outcomeIsUnknown(error)) {
+        this.#managed.add(field);
+        this.#added.noteWrite(field, value, { isCertain: false });
+      }
       return { error, field };
     }
   }
@@ -158,6 +173,7 @@ export class SettingsWriter {
     const isGuarded = inputs.protectData && !isOwned(this.outs);
     const { warnings } = await (isGuarded ? withStackOwners(ctx, inputs, bucketId, send) : send());
     this.#applied.note(field, value);
+    this.#added.noteWrite(field, value, { isCertain: true });
     // `#managed` goes into the state if a later write fails. An expiry or public access that was just removed is taken
     // off that list, or the resource's delete would wrongly warn that the setting is still in force.
     if (isDeclared) this.#managed.add(field);
@@ -203,9 +219,11 @@ export class SettingsWriter {
   async #beginRemoval(field: SettingField): Promise<boolean> {
     const { ctx, inputs } = this;
     const bucket = { ...this.outs, driver: inputs.driver };
-    const own = settingOf(bucket, field);
-    const setting = { ...own, ids: [...own.ids, ...(await aliasesOf(ctx, bucket, this.#bucketId))] };
-    if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) return false;
+    const setting = settingOf(bucket, field, await aliasesOf(ctx, bucket, this.#bucketId));
+    if (ctx.settingWriters.declaredBy(setting, resourceOf(inputs)) !== undefined) {
+      this.#added.forget(field);
+      return false;
+    }
     if (ctx.settingWriters.mayBeSkipped(field, ctx.steps.of(identifyBucket(inputs)).options)) {
       this.#postponed.add(field);
       return false;
@@ -228,9 +246,9 @@ export class SettingsWriter {
   }
 
   #failed(error: unknown, field?: SettingField): FailedResourceError {
-    const { olds, inputs, outs } = this;
+    const { inputs, outs } = this;
     const outputs = {
-      ...withOverwritten(outs, olds, this.#overwritten),
+      ...this.#outputs(),
       __managedSettings: [...this.#managed],
     };
     const explained = explain(outs, error, field && { inputs, field });

@@ -29,6 +29,7 @@ import { refreshLimitSeconds } from "../../store/store-presence";
 import { storeScope } from "../../../driver/call/store-scope";
 import { warnOfMissingBucket } from "../checking/missing-bucket";
 import { parametersChanged } from "../../shared-plan";
+import { withEarlierRecord } from "./added-record";
 import { withOverwritten } from "./overwritten-settings";
 import {
   checked,
@@ -127,10 +128,10 @@ export async function updateWithSettings(
   const uncertain = rewritesAll ? settingFields : changedFields(olds, news);
   try {
     const updated = await update(ctx, olds, news).catch((error: unknown) => {
-      const failure = withProperties(error, (outputs) => withOverwritten(outputs, olds));
+      const failure = withProperties(error, (outputs) => withHistory(outputs, olds));
       throw writes ? withUnwrittenSettings(failure, managedFields(olds)) : failure;
     });
-    const outs = withOverwritten(updated.outs, olds);
+    const outs = withHistory(updated.outs, olds);
     warnOfTighterParameters(ctx, olds, outs);
     if (!writes) return { outs };
     return {
@@ -139,6 +140,11 @@ export async function updateWithSettings(
   } catch (error) {
     throw withProperties(error, (outputs) => withUncertain(outputs, olds, uncertain));
   }
+}
+
+/** Keeps what the state records about the settings that the bucket had before this resource wrote them. */
+function withHistory<Outputs extends object>(outputs: Outputs, olds: BucketOutputs): Outputs {
+  return withEarlierRecord(withOverwritten(outputs, olds), olds);
 }
 
 /** Rejects a setting that the driver does not support, before the bucket is created or changed. */
@@ -165,7 +171,7 @@ export async function refreshSettings(
   olds: BucketOutputs | undefined,
 ): Promise<BucketOutputs | undefined> {
   if (olds?.schemaVersion === undefined) return olds;
-  return withOverwritten(withDeclaredRules(await refresh(ctx, olds), olds), olds);
+  return withHistory(withDeclaredRules(await refresh(ctx, olds), olds), olds);
 }
 
 /** True if `emptyOnDelete` is set on an adopted bucket, where it has no effect. */

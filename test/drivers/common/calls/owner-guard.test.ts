@@ -159,6 +159,16 @@ describe("the guard of a call", () => {
     assert.deepEqual([before, guard.hasSeenBucket], [false, true]);
   });
 
+  it("identifies the owner of a call's only bucket, also if it has none", () => {
+    const after = (...owners: (string | undefined)[]) => {
+      const guard = new OwnerGuard();
+      for (const [index, owner] of owners.entries()) guard.note("bucket", String(index), owner);
+      return guard.bucketOwner;
+    };
+    assert.equal(new Set([after("a"), after("a"), after("b"), after(undefined), undefined]).size, 4);
+    assert.deepEqual([after(), after("a", "b")], [undefined, undefined]);
+  });
+
   it("requires the record of only those buckets that the caller lists", () => {
     const guards = [
       guardOf({ requiresRecord: ["photos"] }),

@@ -111,6 +111,8 @@ export interface StackModel {
   readonly overdue: Set<Address>;
   /** The public access and expiries that this stack put in force, until a run names them as left over. */
   readonly hazards: Map<Address, Set<string>>;
+  /** The buckets to which an adopter has just added such a hazard, with their configuration after that update. */
+  readonly addedHazards: Map<Address, BucketView["documents"]>;
 }
 
 /** The options of a command. */
