@@ -97,7 +97,7 @@ describe("a filter of an expiry that is undefined, on fake servers", () => {
       assert.match((await store().view("photos")).documents.lifecycle ?? "", /<Days>1</);
       await store().createBucket("archive");
       const moved = bucket(deployed, { name: undefined, existingBucketId: "archive" });
-      assertCode(await failingUp(moved, quick), "MissingOutput");
+      assertCode(await failingUp(moved, { ...quick, leaveData: { photos: "archive" } }), "MissingOutput");
       assert.deepEqual(expiringObjects(await store().view("archive")), []);
       await up(changed, { command: "refresh" });
       await up(changed, { command: "destroy", runProgram: true });

@@ -179,7 +179,7 @@ describe("the settings of a resource that leaves an adopted bucket, on fake serv
   it("ends them in the bucket that a corrected ID leaves, but not in a replacement for the same bucket", async () => {
     await store().createBucket("videos");
     await up([adopter(both, { existingBucketId: "videos" })]);
-    await up([adopter(both)]);
+    await up([adopter(both)], { leaveData: { videos: "photos" } });
     assert.deepEqual(hazardsOf(await store().view("videos")), []);
     await up([adopter(both)], { replace: "::adopter" });
     assert.deepEqual(await inForce(), kept);
