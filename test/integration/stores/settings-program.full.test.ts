@@ -162,6 +162,15 @@ describe("bucket settings with the Pulumi CLI", function () {
     assert.equal((await stack.succeed(["stack", "export", "--show-secrets"])).match(/centre-42/g)?.length, 2);
 
     stack.write(adoption(driver.endpoint, "-tmp"));
+    for (const name of ["core", "plugin"])
+      await stack.succeed([
+        "config",
+        "set",
+        "--path",
+        `cosi:leaveData["${name}"]`,
+        `${name}-tmp`,
+        "--plaintext",
+      ]);
     const preview = await stack.succeed(["preview", "--json", "--show-replacement-steps", "--show-sames"]);
     const { findings } = review(readPreview(preview, "the preview"));
     const stays = "keeps settings.tags. ";
