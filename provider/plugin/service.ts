@@ -23,7 +23,7 @@ import { errorText } from "../util/error-text";
 import { FailedResourceError } from "../pulumi/failed";
 import { ignoredEverywhere } from "../pulumi/ignored-options";
 import { errorDetail, isExpected, withCode } from "../util/errors";
-import { ignoresFilters } from "../resources/bucket/settings/declared-rules";
+import { ignoresFilters } from "../resources/bucket/settings/ignored-filters";
 
 type Unary<Request, Reply> = grpc.handleUnaryCall<Request, Reply>;
 

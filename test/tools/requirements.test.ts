@@ -22,7 +22,7 @@ describe("requirement IDs in test titles", () => {
   it("cover every data-protection rule without test:full", () => {
     assert.match(
       report,
-      /^data-protection\.md: 19 of 19 covered(.*\n){4} {2}test:full adds 0: .*\n {2}soak adds 0:/m,
+      /^data-protection\.md: 20 of 20 covered(.*\n){4} {2}test:full adds 0: .*\n {2}soak adds 0:/m,
     );
   });
 });

@@ -23,7 +23,7 @@ import type { BucketSettings } from "../../contracts/extension/settings";
 import { hasPlainEndpoint } from "../driver/plain-addresses";
 import { recordOutputs } from "../driver/record-input";
 import { originInput } from "../../pulumi/origin";
-import { ignoresFilters } from "./settings/declared-rules";
+import { ignoresFilters } from "./settings/ignored-filters";
 
 /** The inputs of a {@link Bucket}. */
 export interface BucketArgs {

@@ -15,13 +15,6 @@ import { containsUnknown, isUnknown, readList, sameValue, secretOutput } from ".
 import type { BucketHistory, BucketInputs, BucketOutputs } from "../state";
 import { resourceOf } from "./managed-settings";
 
-/** True if `ignoreChanges` makes Pulumi take the lifecycle rules, or their filters, from the state. */
-export function ignoresFilters(ignoreChanges: readonly string[] = []): boolean {
-  return ignoreChanges.some((path) =>
-    /^(\*|settings(\.\*|\.lifecycleRules(\[[\d*]+\](\.(prefix|tags|objectSize\w+))?)?)?)$/.test(path),
-  );
-}
-
 /** For a refresh: keeps the declared rules if they have drifted. They are stored as a secret, because they can be one. */
 export function withDeclaredRules(refreshed: BucketOutputs, olds: BucketOutputs): BucketOutputs {
   const rules = olds.settings?.lifecycleRules ?? null;

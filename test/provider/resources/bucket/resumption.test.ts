@@ -30,7 +30,7 @@ describe("cosi:resumeData with a vendor's driver [DATA-020]", () => {
       assert.equal(driver.bodies("DriverCreateBucket").length, 1);
     } finally {
       await closeConnections();
-      await driver.stop();
+      driver.stop();
     }
   });
 });
