@@ -95,6 +95,10 @@ export function useReviewedStack() {
   before(async () => {
     server = await database.start();
   });
+  // Each test has a new stack of the same name, which would find the retained databases of the earlier ones.
+  beforeEach(async () => {
+    for (const id of await server.ids()) await server.delete(id);
+  });
   after(() => server.stop());
   const withDriver = (program: readonly Declaration[]) => [
     declare("Driver", "postgres", { ...database.driver, environment: server.variables }),
