@@ -114,17 +114,20 @@ export async function gatherRevokeFacts(
       waitedMs: mayWait ? waited : undefined,
       sinceWorkloadsMs: successor && now - (ctx.accesses.oldKeys.firstDeleteAt ?? now),
     };
+    const onFormerSecret = secrets.flatMap(({ role, pods }) => (role === "current" ? [] : pods));
+    // A former Secret keeps the key until just before this delete, however long ago the current one was written.
+    const changedAt = method === "delete" && onFormerSecret.length > 0 ? startedAt : overwrittenAt;
     return {
       mayWait,
       secret: current.secret,
       secrets: secrets.map((one) => one.secret),
       deniedSecrets: denied,
-      onFormerSecret: secrets.flatMap(({ role, pods }) => (role === "current" ? [] : pods)),
+      onFormerSecret,
       overwrittenAt,
       holders: holdersOf(timed, usage, Date.now()),
       expectedToMove: expectedToMove(situation, usage),
       dependsOnDefaultRestart: dependsOnDefaultRestart(situation, usage),
-      mayCatchUp: mayCatchUp(timed, { now, overwrittenAt, limitMs }),
+      mayCatchUp: mayCatchUp(timed, { now, overwrittenAt: changedAt, limitMs }),
     };
   });
 }

@@ -24,6 +24,7 @@ export class DatabaseStack {
   #cluster!: TestCluster;
   #executor!: Executor;
   #stack!: StackExecutor;
+  #stacks = 0;
 
   /** Gives each test of a suite an empty stack. @param version By default, the bundled server, which has version 18. */
   static use(version?: 15): DatabaseStack {
@@ -51,10 +52,10 @@ export class DatabaseStack {
     return stack;
   }
 
-  /** Starts another stack. The databases stay. */
+  /** Starts another stack. The databases stay, so it has another name: a stack stops for the data that it has retained. */
   async reset(): Promise<void> {
     await this.#cluster.clear();
-    this.#stack = await this.#executor.createStack("staging");
+    this.#stack = await this.#executor.createStack(`staging-${++this.#stacks}`);
     this.environment = { ...this.postgres.environment, PGUSER: "limited", PGPASSWORD: "limited-password" };
   }
 
