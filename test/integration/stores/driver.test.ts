@@ -96,27 +96,30 @@ for (const name of [...STORE_NAMES, "moto"] as const) {
         });
         return bucket.create({ driver: reference, logicalName, settings: { emptyOnDelete: true } });
       }
-      const { id, outputs } = await create("first", "kept");
-      await s3Client(await driver.grant(id, "kept-writer")).putObject({
+      const { id, outputs } = await create("first", "resumed");
+      await s3Client(await driver.grant(id, "resumed-writer")).putObject({
         Bucket: id,
         Key: "seed",
         Body: "seed",
       });
       beginRun();
-      const entry = { urn: urn("kept"), type: "cosi:index:Bucket", id, outputs };
+      const entry = { urn: urn("resumed"), type: "cosi:index:Bucket", id, outputs };
       ctx.state.readUnconfirmed = () => Promise.resolve(new ExportedState([entry]));
       await bucket.delete(outputs);
 
-      await assert.rejects(create("second", "kept"), /\[DataLeftBehind\] .*its retained bucket kept-\w+\. /);
+      await assert.rejects(
+        create("second", "resumed"),
+        /\[DataLeftBehind\] .*its retained bucket resumed-\w+\. /,
+      );
       await assert.rejects(
         create("second", "other", id),
         /\[DataNotResumable\] .*another resource has released it/,
       );
-      const resumed = await create("second", "kept", id);
+      const resumed = await create("second", "resumed", id);
       assert.equal(resumed.id, id);
-      const reader = await driver.grant(id, "kept-reader");
+      const reader = await driver.grant(id, "resumed-reader");
       assert.equal((await s3Client(reader).listObjectsV2({ Bucket: id })).KeyCount, 1);
-      await assert.rejects(create("third", "kept", id), /\[DataNotResumable\] .*it was not released/);
+      await assert.rejects(create("third", "resumed", id), /\[DataNotResumable\] .*it was not released/);
       await closeConnections();
     });
 
