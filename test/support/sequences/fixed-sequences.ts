@@ -1,8 +1,8 @@
 /** Sequences that the few seeds of the tests may not reach. Most of them once violated an invariant. */
 export const fixedSequences: Readonly<Record<string, string>> = {
-  "a rebuild of a renamed AppBucket and a claim, beside another stack": `minio minio
-    production add slot=a app; production up; staging add slot=a app; staging add-claim slot=b access=rw; staging up
-    staging rename slot=a alias; staging rebuild`,
+  "a rebuild of an AppBucket, a claim and a renamed bucket, beside another stack": `minio minio
+    production add slot=a app; production up; staging add slot=a app; staging add-claim slot=b access=rw
+    staging add slot=c access=rw; staging up; staging rename slot=c alias; staging rebuild at=1`,
   "another stack took the name of a deleted bucket": `minio minio
     staging add slot=a bucket=logs delete=emptying; staging up; staging admin-delete slot=a
     production add slot=b bucket=logs; production up

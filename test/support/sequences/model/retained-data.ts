@@ -21,7 +21,8 @@ export const rebuildInvariants: Readonly<Record<string, (run: Run) => Iterable<s
     const { stack, before, stateAfter } = run;
     if (stack.destroyed === undefined || !isFullUpdate(run)) return;
     const { program, state } = stack.destroyed;
-    for (const bucket of program.buckets) {
+    // After a stop such as NameRequired, the user can give up and revert to the empty program.
+    for (const bucket of stack.program.buckets) {
       const [from, to] = [addressOf(program, bucket, state), addressOf(program, bucket, stateAfter)];
       const retained = from && before.buckets.get(from);
       const isFindable = retained !== undefined && recordedOwner(retained) !== undefined;
