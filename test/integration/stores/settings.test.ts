@@ -580,8 +580,11 @@ for (const storeName of STORE_NAMES) {
         async () => (state = await create({ ...someSetting, emptyOnDelete: true })),
       );
       assert.match(lines.join(), /emptyOnDelete has no effect/);
-      await destroy(state);
       await assertNoDrift(state);
+      await destroy(state);
+      // The removal undoes an expiry that the adopter has added, and no other setting.
+      const left = hasLifecycle ? { lifecycleRules: [] } : someSetting;
+      assert.deepEqual((await refresh(state)).state["settings"], { ...left, emptyOnDelete: true });
       assert.deepEqual(await inventory(admin), before);
     });
 
