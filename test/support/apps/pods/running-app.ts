@@ -38,6 +38,8 @@ export class RunningApp {
       ...environment,
     };
     const stack = await Stack.create({ source: "" }, variables);
+    // The tests share a store, where a stack of the same name would find the buckets that an earlier test has retained.
+    await stack.succeed(["stack", "rename", namespace]);
     return new RunningApp(cluster, namespace, stack, temporary, await administratorOf(cluster.store).users());
   }
 
