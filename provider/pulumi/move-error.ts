@@ -68,7 +68,7 @@ function bothReadings(ctx: RunContext, data: NewData, { old, isDeleted }: Move):
   ];
 }
 
-/** Keeps `DataProtected` from leading to `DataLeftBehind`. It is no step, because alone it does not end the first stop. */
+/** Keeps `DataProtected` from leading to `DataLeftBehind`. It is not listed as a step, because it does not resolve `DataProtected`. */
 export function afterRetain({ moves }: RunContext, old: string, successor: string): string {
   return moves.leaveData.advice(
     old,

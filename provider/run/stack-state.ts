@@ -74,7 +74,7 @@ export class StackState {
     return this.#parse(await (this.#unconfirmed ??= this.#export().catch(() => undefined)));
   }
 
-  /** Exports the state anew, once for each key. With checkpoints, it then has the steps that this run has finished. */
+  /** Exports the state again, once for each key. With checkpoints, it then has the steps that this run has finished. */
   readAgain(key: string): Promise<ExportedState | undefined> {
     if (!this.exists) return this.read();
     const state =
