@@ -68,7 +68,7 @@ function bothReadings(ctx: RunContext, data: NewData, { old, isDeleted }: Move):
   ];
 }
 
-/** Keeps `DataProtected` from leading to `DataLeftBehind`. It is not listed as a step, because it does not resolve `DataProtected`. */
+/** Avoids a later `DataLeftBehind`. It is not a step, because it does not resolve `DataProtected`. */
 export function afterRetain({ moves }: RunContext, old: string, successor: string): string {
   return moves.leaveData.advice(
     old,
