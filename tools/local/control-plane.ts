@@ -99,7 +99,12 @@ async function startLocal(
     started.push(await startApiServer(folder.path, etcdUrl, securePort, token, options));
     const kubeconfig = await writeKubeconfig(folder.path, server, token);
     if (options.controllerManager ?? true)
-      started.push(await startControllerManager(folder.path, kubeconfig, options));
+      started.push(
+        await startControllers(folder.path, kubeconfig, [
+          ...CONTROLLERS,
+          ...(options.workloads ? WORKLOAD_CONTROLLERS : []),
+        ]),
+      );
     if (options.workloads === true) started.push(await startScheduler(folder.path, kubeconfig));
     return {
       kubeconfig,
@@ -213,10 +218,11 @@ async function startScheduler(folder: string, kubeconfig: string): Promise<Manag
   return startProcess({ name: "kube-scheduler", command: path, args, folder });
 }
 
-async function startControllerManager(
+/** Starts kube-controller-manager with only the given controllers. */
+export async function startControllers(
   folder: string,
   kubeconfig: string,
-  { workloads = false }: ControlPlaneOptions,
+  controllers: readonly string[],
 ): Promise<ManagedProcess> {
   const { path } = await provideTool("kube-controller-manager");
   return startProcess({
@@ -224,7 +230,7 @@ async function startControllerManager(
     command: path,
     args: [
       `--kubeconfig=${kubeconfig}`,
-      `--controllers=${[...CONTROLLERS, ...(workloads ? WORKLOAD_CONTROLLERS : [])].join(",")}`,
+      `--controllers=${controllers.join(",")}`,
       "--leader-elect=false",
       // It serves nothing that is needed here.
       "--secure-port=0",

@@ -32,5 +32,6 @@ const existing = config.getObject<string[]>("existingNamespaces") ?? [];
 const unknown = existing.find((name) => !teams.includes(name));
 if (unknown !== undefined)
   throw new pulumi.RunError(`existingNamespaces has "${unknown}", but teams does not. Correct one of them.`);
+const maxClaims = config.getNumber("maxClaims", { min: 0 }) ?? 20;
 for (const team of teams)
-  addTeam(team, existing.includes(team) ? existingNamespace(team) : createNamespace(team));
+  addTeam(team, existing.includes(team) ? existingNamespace(team) : createNamespace(team), maxClaims);

@@ -28,9 +28,16 @@ export function existingNamespace(name: string): pulumi.Output<string> {
   });
 }
 
-/** Declares the ServiceAccount `deployer`, which runs the team's stacks, and lets the sidecar serve the team. */
-export function addTeam(team: string, namespace: pulumi.Output<string>): void {
+/**
+ * Declares the ServiceAccount `deployer`, which runs the team's stacks, limits the team's number of claims, and lets the
+ * sidecar serve the team.
+ */
+export function addTeam(team: string, namespace: pulumi.Output<string>, maxClaims: number): void {
   const account = new k8s.core.v1.ServiceAccount(team, { metadata: { namespace, name: "deployer" } });
+  const quota = new k8s.core.v1.ResourceQuota(team, {
+    metadata: { namespace, name: "bucket-claims" },
+    spec: { hard: { [`count/bucketclaims.${cosiGroup}`]: String(maxClaims) } },
+  });
 
   // Add no rights on */status or objectbucket.io. Each lets a team name another team's bucket despite the policy.
   const rules = [
@@ -45,7 +52,7 @@ export function addTeam(team: string, namespace: pulumi.Output<string>): void {
   allow(
     `deployer-${team}`,
     { account, namespace, rules },
-    { dependsOn: [policyBinding, serveTeam(team, namespace)] },
+    { dependsOn: [policyBinding, quota, serveTeam(team, namespace)] },
   );
 
   // To check deletion policies, classes and the cluster's identity.

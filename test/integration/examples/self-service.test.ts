@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { delimiter, dirname } from "node:path";
 import { loadAll } from "js-yaml";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
+import { requireCreatable } from "../../../provider/kubernetes/dry-run";
 import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
 import {
   podKind,
@@ -85,7 +86,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     stop = () => env.stop();
     clientEndpoint = env.store.endpoint.replace("127.0.0.1", "localhost");
     const images = { driverImage: "driver", sidecarImage: "sidecar" };
-    platform = await env.platform({ ...images, quota: "4Ki", clientEndpoint });
+    platform = await env.platform({ ...images, quota: "4Ki", maxClaims: "3", clientEndpoint });
     await platform.up();
     controller = await env.startController();
     shop = await env.team("shop");
@@ -182,6 +183,8 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       [false, team, "patch", cosi, "buckets", ""],
       [false, team, "create", cosi, "bucketaccesses", "shop"],
       [false, team, "patch", "", "namespaces", "mail"],
+      [false, team, "patch", "", "resourcequotas", "mail"],
+      [false, team, "delete", "", "resourcequotas", "mail"],
       [false, team, "get", "", "secrets", "shop"],
       [false, team, "get", "", "secrets", "cosi-driver"],
       [false, team, "create", "", "pods/exec", "cosi-driver"],
@@ -339,6 +342,26 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       await controller.setBehavior("stuck");
       await asMail.patch(bucketClaimKind, claim, { metadata: { finalizers: [] } });
       await asMail.delete(bucketClaimKind, claim);
+      await controller.setBehavior("normal");
+    });
+
+    it("cannot have more claims than maxClaims, which does not limit another team", async () => {
+      const spec = { bucketClassName: "standard", protocols: ["S3"] };
+      const claimIn = (namespace: string, name: string) => ({ metadata: { namespace, name }, spec });
+      await controller.setBehavior("stuck");
+      // The claims logs and scratch exist, and the controller may still count the deleted one.
+      await until("a third claim", () =>
+        asMail.create(bucketClaimKind, claimIn("mail", "third")).then(
+          () => true,
+          () => false,
+        ),
+      );
+      await assert.rejects(
+        asMail.create(bucketClaimKind, claimIn("mail", "fourth")),
+        /exceeded quota: bucket-claims.*raise the quota/s,
+      );
+      await requireCreatable(env.client, bucketClaimKind, claimIn("shop", "fourth"));
+      await asMail.delete(bucketClaimKind, claimIn("mail", "third").metadata);
       await controller.setBehavior("normal");
     });
 

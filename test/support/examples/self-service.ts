@@ -13,6 +13,8 @@ import {
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { withoutNodes } from "../../../tools/demo/without-nodes";
 import { until } from "../../../tools/load/traffic";
+import { startControllers } from "../../../tools/local/control-plane";
+import type { ManagedProcess } from "../../../tools/local/managed-process";
 import { startLocalStore } from "../../../tools/local/store";
 import type { AdminAccess, LocalStore } from "../../../tools/local/store-access";
 import { StandInController } from "../models/controller-mode/stand-in-controller";
@@ -29,7 +31,7 @@ type Config = Readonly<Record<string, string>>;
 
 /** Pulumi deletes a replaced Secret and a removed team's objects in the foreground, which needs a garbage collector. */
 const withoutGarbageCollector = `require("@pulumi/pulumi").runtime.registerStackTransformation(({ type, props, opts }: any) => {
-  if (!/^kubernetes:.*:(Secret|ServiceAccount|(Cluster)?Role(Binding)?)$/.test(type)) return undefined;
+  if (!/^kubernetes:.*:(Secret|ServiceAccount|ResourceQuota|(Cluster)?Role(Binding)?)$/.test(type)) return undefined;
   const annotations = { "pulumi.com/deletionPropagationPolicy": "background" };
   return { props: { ...props, metadata: { ...props.metadata, annotations } }, opts };
 });
@@ -47,6 +49,7 @@ export class SelfService {
     readonly api: TokenIssuer,
     /** The cluster administrator's. */
     readonly client: KubernetesClient,
+    private readonly quotaController: ManagedProcess,
     private readonly runsPods: boolean,
   ) {}
 
@@ -55,7 +58,9 @@ export class SelfService {
     const api = await TokenIssuer.start(runsPods, { workloads: runsPods });
     const kubernetes = { kubeconfig: api.plane.kubeconfig };
     await customResourceDefinitionsProvider.create({ kubernetes, model: modelName, owner: "cosi" });
-    return new SelfService(store, api, await ctx.clusters.connect(kubernetes), runsPods);
+    // A quota controller that is already running would find the CRDs only after 30 seconds.
+    const quotas = await startControllers(store.folder, kubernetes.kubeconfig, ["resourcequota-controller"]);
+    return new SelfService(store, api, await ctx.clusters.connect(kubernetes), quotas, runsPods);
   }
 
   get garage(): AdminAccess {
@@ -200,6 +205,7 @@ export class SelfService {
   async stop(): Promise<void> {
     await this.#stopController?.();
     for (const stack of this.#stacks) await stack.remove();
+    await this.quotaController.stop();
     await Promise.all([this.store.stop(), this.api.plane.stop()]);
   }
 
