@@ -12,7 +12,7 @@ export class UnservedVersionError extends RejectedError {
   constructor(
     readonly kind: KubernetesKind,
     readonly reference: ObjectReference,
-    served: readonly string[],
+    readonly served: readonly string[],
   ) {
     const problem = `needs ${kind.apiVersion}, but the cluster serves only ${served.join(", ")}.`;
     super("UnusableCrd", [

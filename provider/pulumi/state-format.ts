@@ -1,22 +1,26 @@
 import { holdsSecret, isRecord, plain } from "../util/values";
 import { CosiError } from "../util/errors";
 
-/** The `schemaVersion` that a create or an update stores, and the highest that this release reads. */
+/** The `schemaVersion` that a create or an update stores. */
 export const stateFormat = 2;
 
-/** A refresh keeps the stored `schemaVersion`. */
+/** The `schemaVersion` of an entry that uses COSI v1alpha2, which 0.12.0 must reject. The highest that this release reads. */
+export const v1alpha2StateFormat = 3;
+
+/** A refresh keeps the stored `schemaVersion`, unless it has moved the entry to v1alpha2. */
 export function withStoredFormat<Outputs extends object>(outputs: Outputs, stored: object = {}): Outputs {
+  if ("schemaVersion" in outputs && outputs.schemaVersion === v1alpha2StateFormat) return outputs;
   return "schemaVersion" in stored ? { ...outputs, schemaVersion: stored.schemaVersion } : outputs;
 }
 
 /** Returns the state unchanged, or rejects it if a newer release wrote it. */
 export function requireKnownFormat<Properties extends object>(properties: Properties): Properties {
   const format: unknown = "schemaVersion" in properties ? properties.schemaVersion : undefined;
-  if (typeof format !== "number" || format <= stateFormat) return properties;
+  if (typeof format !== "number" || format <= v1alpha2StateFormat) return properties;
   throw new CosiError(
     "UnsupportedState",
     `The state was written by a newer version of pulumi-cosi (schemaVersion ${format}; this version supports ` +
-      `${stateFormat}). Install the version that last updated the stack.`,
+      `${v1alpha2StateFormat}). Install the version that last updated the stack.`,
   );
 }
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { FailedResourceError } from "../../../provider/pulumi/failed";
 import { hosted } from "../../../provider/pulumi/hosted";
-import { stateFormat } from "../../../provider/pulumi/state-format";
+import { stateFormat, v1alpha2StateFormat } from "../../../provider/pulumi/state-format";
 import { ctx } from "../../support/run";
 
 describe("hosted", () => {
@@ -28,9 +28,9 @@ describe("hosted", () => {
   });
 
   it("rejects state from a newer version before using it", async () => {
-    const newer = { schemaVersion: stateFormat + 1 };
-    const hidden = { __recorded: `{'schemaVersion':${stateFormat + 1}}`, __provider: "p" };
-    const refused = /\[UnsupportedState\] .*schemaVersion 3/;
+    const newer = { schemaVersion: v1alpha2StateFormat + 1 };
+    const hidden = { __recorded: `{'schemaVersion':${v1alpha2StateFormat + 1}}`, __provider: "p" };
+    const refused = /\[UnsupportedState\] .*schemaVersion 4/;
     for (const state of [newer, hidden]) {
       await assert.rejects(async () => provider.diff("x", state, {}), refused);
       await assert.rejects(async () => provider.read("x", state), refused);
