@@ -2,6 +2,7 @@ import type { IssuedCredential } from "../provider/contracts/contract";
 import type { GrantedCredentials } from "../provider/contracts/credentials/reader";
 import { computedName } from "../provider/contracts/fields/naming";
 import { postgresRoleName } from "../provider/contracts/postgres-role-name";
+import { hasTrait } from "../provider/contracts/traits";
 import { s3Variables } from "../provider/driver/s3-settings";
 import { fieldAt, stringAt } from "../provider/kubernetes/fields";
 import { accountOutputs } from "../provider/lifecycle/bucket-account";
@@ -67,7 +68,7 @@ export const bucket: ResourceMock = (resource) => {
     ...resource.backend.keyOf(bucketName),
   };
   const inputs = resource.given as Pick<BucketInputs, "driver">;
-  const hasAccount = inputs.driver.contract === "cosi-2020-02";
+  const hasAccount = hasTrait(inputs.driver, "grantsAtCreate");
   return {
     ...outputs,
     bucketId: bucketName,
@@ -121,7 +122,7 @@ export const bucketAccess: ResourceMock = (resource) =>
       ...address,
     };
     const protocol = given["protocol"] === "GCS" ? "GCS" : "S3";
-    if (stringAt(given, "driver", "contract") === "cosi-2020-07")
+    if (hasTrait({ contract: stringAt(given, "driver", "contract") }, "hidesAccountIds"))
       return { granted: { protocol, secrets }, issued: [{ kind: "generic", values: secrets }] };
     if (protocol === "GCS") return { granted: { protocol, secrets, extra: secrets } };
     if (!getsRole(given)) return { granted: { protocol, secrets } };

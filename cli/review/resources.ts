@@ -1,5 +1,6 @@
 import { textAt } from "../../policy/resources/properties";
 import { bundledDriverName, postgresDriverName } from "../../provider/contracts/driver-name";
+import { hasTrait } from "../../provider/contracts/traits";
 import {
   componentTypes,
   descriptors,
@@ -90,7 +91,7 @@ export function hasBundledDriver(state: Properties): boolean {
 /** True if the contract grants an account together with the bucket. */
 export function grantsAtCreate(state: PlannedState | undefined): boolean {
   const driver = state?.inputs["driver"];
-  return isRecord(driver) && driver["contract"] === "cosi-2020-02";
+  return isRecord(driver) && hasTrait(driver, "grantsAtCreate");
 }
 
 /** Why a resource is deleted or replaced. */

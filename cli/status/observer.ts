@@ -47,6 +47,7 @@ import {
 } from "./stored-access";
 import { WorkloadIndex } from "./workload-index";
 import { findEdits } from "./written-entries";
+import { hasTrait } from "../../provider/contracts/traits";
 
 /** What the store and the cluster have for one access. */
 export interface Observation extends AccessObservation, Pick<TriedKey, "trial"> {
@@ -190,7 +191,7 @@ export class Observer {
     const store = subject && storeOf(subject);
     const unsupported = { reason: "the driver does not report whether a bucket exists.", isPermanent: true };
     // A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created.
-    if (!subject || !store || (driver.contract === "cosi-2020-07" && objects !== undefined))
+    if (!subject || !store || (hasTrait(driver, "takesStoreKeys") && objects !== undefined))
       return unsupported;
     const missingBuckets: number[] = [];
     const records: ReturnType<typeof recordIn>[] = [];

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { CredentialProtocol, Credentials } from "../../provider/contracts/credentials/credentials";
+import { hasTrait } from "../../provider/contracts/traits";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { bucketAccessClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import {
@@ -331,7 +332,7 @@ function directAccess(
   const protocols = possibleProtocols(requested.value, bucketClaim.protocols);
   // Other drivers may return a key whatever the authentication type.
   const driver = claim.bucket.driverResource().reference();
-  const isBundled = driver["s3"] !== undefined && driver["contract"] !== "cosi-2020-07";
+  const isBundled = driver["s3"] !== undefined && !hasTrait(driver, "namesTerms");
   const keyless = isBundled && checked.apply(({ serviceAccount }) => serviceAccount !== null);
   const customize = accessCustomizer(scope, args, { protocols, keyless });
   const additional = additionalBucketsOf(scope, args);

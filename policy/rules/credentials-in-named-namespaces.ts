@@ -8,6 +8,7 @@ import {
   namespacesSettings,
   type NamespacesConfig,
 } from "./namespaces";
+import { hasTrait } from "../../provider/contracts/traits";
 
 /** Restricts the namespaces that credentials are written to. */
 export const credentialsInNamedNamespaces = resourcePolicy<NamespacesConfig>({
@@ -30,7 +31,7 @@ function namespaceField({ fields, properties }: InspectedResource): string | und
   const account = fields.serviceAccount?.find((path) => isGiven(properties, path));
   // That model is frozen, and its programs have always passed.
   const contract = textAt(properties, "driver.contract") ?? textAt(properties, "bucket.driver.contract");
-  if (account !== undefined && contract !== "cosi-2020-07") return `${account}.namespace`;
+  if (account !== undefined && !hasTrait({ contract }, "namesTerms")) return `${account}.namespace`;
   const hasSecret = fields.secretRequires?.some((path) => isGiven(properties, path)) ?? true;
   return hasSecret ? fields.secretNamespace?.[0] : undefined;
 }

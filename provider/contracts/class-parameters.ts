@@ -8,6 +8,7 @@ import { deletePrefixesConflict, parseRights, rightsParameters } from "./extensi
 import { OutOfRange, ruleProblem, type Rules } from "./fields/parameter-rules";
 import { ACCOUNT_RULES, DEPLOYMENT_RULES } from "./postgres-parameters";
 import { ACCESS_RULES, s3Rules } from "./s3-parameters/rules";
+import { hasTrait } from "./traits";
 
 /** The settings that identify a bundled driver. Each may be absent or unknown. */
 export type ClassDriver = Partial<Record<"driverName" | "contract" | "command" | "s3" | "postgres", unknown>>;
@@ -72,8 +73,7 @@ function rulesOf(
   use: ClassUse,
   authenticationType: unknown,
 ): Rules | undefined {
-  // These contracts translate the parameters before the driver validates them.
-  if (contract === "cosi-2020-02" || contract === "cosi-2020-07") return undefined;
+  if (hasTrait({ contract }, "translatesRequests")) return undefined;
   const name = typeof driverName === "string" ? driverName.toLowerCase() : "";
   const programs = readList(command).map((part) => basename(String(part)));
   if (isRecord(s3) || name === bundledDriverName || programs.includes("cosi-driver-s3"))

@@ -41,13 +41,36 @@ export const deploymentTerms = (noun: string): ContractTerms => ({
 /** The properties of a contract that programs need. */
 export type ContractTraits = Pick<
   Contract,
-  "terms" | "limitsFields" | "limitsNames" | "grantsAtCreate" | "idsAreNames" | "endpointVariable"
+  | "terms"
+  | "limitsFields"
+  | "limitsNames"
+  | "namesTerms"
+  | "grantsAtCreate"
+  | "idsAreNames"
+  | "endpointVariable"
 > & {
   /** The adapter's `identify` is not `null`. */
   readonly hasIdentityCall: boolean;
   /** The adapter's `naming`, if recorded driver names have a prefix. */
   readonly prefixedNaming?: DriverNaming;
+  /** Contracts of one family use each other's IDs, so a Driver with resources can change between them. */
+  readonly family: string;
+  /** The adapter translates names and parameters, so a driver does not see them as the program gives them. */
+  readonly translatesRequests: boolean;
+  /** A grant can ask the bundled S3 driver for all its features: narrow keys, roles and additional buckets. */
+  readonly hasS3Features: boolean;
+  /** The bundled PostgreSQL driver serves it, so an account is a database login. */
+  readonly hasLogins: boolean;
+  /** A class can bring its own store keys, which each call reads from a Kubernetes Secret. */
+  readonly takesStoreKeys: boolean;
+  /** A grant does not return the account's ID in the store, which the extension's calls need. */
+  readonly hidesAccountIds: boolean;
 };
+
+/** The traits that a contract has or lacks. */
+type Flag = {
+  [Name in keyof ContractTraits]-?: ContractTraits[Name] extends boolean ? Name : never;
+}[keyof ContractTraits];
 
 const ofV1alpha1 = {
   limitsFields: true,
@@ -55,29 +78,70 @@ const ofV1alpha1 = {
   grantsAtCreate: false,
   idsAreNames: false,
   hasIdentityCall: true,
+  namesTerms: false,
+  translatesRequests: false,
+  takesStoreKeys: false,
+  hidesAccountIds: false,
 };
+const ofCosi = {
+  ...ofV1alpha1,
+  family: "cosi",
+  terms: bucketTerms,
+  endpointVariable: "COSI_ENDPOINT",
+  hasS3Features: true,
+  hasLogins: false,
+} as const;
 const ofProposals = {
   limitsFields: false,
   limitsNames: true,
   idsAreNames: true,
   hasIdentityCall: false,
+  translatesRequests: true,
+  hasS3Features: false,
+  hasLogins: false,
   terms: bucketTerms,
   endpointVariable: "COSI_ENDPOINT",
 } as const;
-const ofDeployments = { ...ofV1alpha1, limitsNames: false, endpointVariable: "Deployment_ENDPOINT" } as const;
+const ofDeployments = {
+  ...ofV1alpha1,
+  family: "deployment",
+  limitsNames: false,
+  hasS3Features: false,
+  endpointVariable: "Deployment_ENDPOINT",
+} as const;
 
 /** Separate from the adapters, so that programs do not load the generated messages. */
 export const contractTraits = {
-  "cosi.v1alpha1": { ...ofV1alpha1, terms: bucketTerms, endpointVariable: "COSI_ENDPOINT" },
-  "cosi-2020-07": { ...ofProposals, grantsAtCreate: false, prefixedNaming: provisionerNaming },
-  "cosi-2020-02": { ...ofProposals, grantsAtCreate: true },
-  "deployment.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Deployment") },
-  "database.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Database") },
+  "cosi.v1alpha1": ofCosi,
+  "cosi-2020-07": {
+    ...ofProposals,
+    family: "2020-07",
+    namesTerms: true,
+    takesStoreKeys: true,
+    hidesAccountIds: true,
+    grantsAtCreate: false,
+    prefixedNaming: provisionerNaming,
+  },
+  "cosi-2020-02": {
+    ...ofProposals,
+    family: "2020-02",
+    namesTerms: false,
+    takesStoreKeys: false,
+    hidesAccountIds: false,
+    grantsAtCreate: true,
+  },
+  "deployment.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Deployment"), hasLogins: true },
+  "database.v1alpha1": { ...ofDeployments, terms: deploymentTerms("Database"), hasLogins: false },
 } as const satisfies Readonly<Record<ContractName, ContractTraits>>;
 
 /** Returns `undefined` for an invalid name or an unknown value. */
 export function traitsOf(name: ContractName | undefined): ContractTraits | undefined {
   return name !== undefined && contractNames.includes(name) ? contractTraits[name] : undefined;
+}
+
+/** Ask this instead of comparing a contract's name, so that no check skips a new contract. False for an unknown value. */
+export function hasTrait({ contract }: { readonly contract?: unknown }, trait: Flag): boolean {
+  return traitsOf(contractNames.find((name) => name === contract))?.[trait] === true;
 }
 
 /**

@@ -44,7 +44,6 @@ const commonTraits = {
   },
   plainTextToLoopback: false,
   namesProtocol: false,
-  namesTerms: false,
 } satisfies Partial<Contract>;
 
 function identifyOf(names: WireNames): UnaryMethod<void, DriverIdentity> {

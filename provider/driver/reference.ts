@@ -1,5 +1,6 @@
 import type { StoredSettings } from "./settings";
 import type { ContractName } from "../contracts/contract";
+import { traitsOf } from "../contracts/traits";
 import { isUnknown } from "../util/values";
 
 /** A driver's connection and identity. Every bucket and access stores a copy, because `destroy` runs no program. */
@@ -23,11 +24,8 @@ export interface ReferenceInput extends DriverReference {
   id?: string;
 }
 
-/** Contracts with interchangeable ids. */
-const compatibleContracts: readonly ContractName[] = ["deployment.v1alpha1", "database.v1alpha1"];
-
 /** False if ids of one contract are invalid in the other. Unknown values count as compatible. */
 export function sharesIds(one: ContractName | undefined, other: ContractName | undefined): boolean {
   if (one === undefined || other === undefined || isUnknown(one) || isUnknown(other)) return true;
-  return one === other || (compatibleContracts.includes(one) && compatibleContracts.includes(other));
+  return traitsOf(one)?.family === traitsOf(other)?.family;
 }

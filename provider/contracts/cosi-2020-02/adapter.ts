@@ -62,7 +62,6 @@ export const cosi202002 = {
   naming: anyNaming,
   plainTextToLoopback: true,
   namesProtocol: true,
-  namesTerms: false,
   client: (caller) => ({
     createBucket: async ({ name, parameters, protocol = "S3", accessMode = "rw" }, target) => {
       const wire = {

@@ -48,7 +48,6 @@ export const cosi202007 = {
   naming: provisionerNaming,
   plainTextToLoopback: true,
   namesProtocol: true,
-  namesTerms: true,
   fallbackBucketInfo: (protocol, parameters) => bucketInfoOf(protocol, null, parameters),
   client: (caller) => ({
     createBucket: async (request, target) => {

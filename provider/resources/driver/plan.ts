@@ -1,6 +1,7 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { contractNames, type Contract, type DriverNaming } from "../../contracts/contract";
 import { knownContract } from "../../contracts/registry";
+import { traitsOf } from "../../contracts/traits";
 import { parseEndpoint, requireTls } from "../../driver/connect/endpoint";
 import { commandOf, connectionSettingsOf, endpointVariableOf } from "../../driver/settings";
 import { tlsProblem } from "../../driver/connect/tls-settings";
@@ -61,7 +62,11 @@ export function check(
   failures.validate("identityMethod", identityMethod, (value) => identityMethodProblem(value, rules));
   if (rules?.identify === null) requireNameAndLocation(failures, news, rules.naming);
   // K02-007. The other contracts have an identity RPC or namespaced names.
-  if (rules?.name === "cosi-2020-02" && driverName !== undefined) {
+  if (
+    rules?.identify === null &&
+    traitsOf(contract)?.prefixedNaming === undefined &&
+    driverName !== undefined
+  ) {
     const named = { logicalName: news.logicalName, driverName, settings: news };
     const problem = ctx.driverNames.problem(named);
     if (problem !== undefined) failures.add("driverName", problem, "DuplicateName");

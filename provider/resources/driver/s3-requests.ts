@@ -5,6 +5,7 @@ import { type Rules, ruleProblem } from "../../contracts/fields/parameter-rules"
 import { s3NameProblem } from "../../contracts/fields/s3-name";
 import { knownContract } from "../../contracts/registry";
 import { s3Rules } from "../../contracts/s3-parameters/rules";
+import { hasTrait } from "../../contracts/traits";
 import type { DriverReference } from "../../driver/reference";
 import { isAmazonEndpoint, type S3Settings } from "../../driver/s3-settings";
 import { modelName as objectBucketModel } from "../../models/objectbucket/kinds";
@@ -67,7 +68,7 @@ function validate(
   const { driver, name, parameters, secretParameters = false } = inputs;
   const { s3 } = driver;
   // The other contracts translate names and parameters before the driver validates them.
-  if (!isRecord(s3) || driver.contract !== "cosi.v1alpha1") return;
+  if (!isRecord(s3) || !hasTrait(driver, "hasS3Features")) return;
   // An adopted bucket or account sends no request.
   if (inputs.existingBucketId !== undefined || inputs.existingAccount !== undefined) return;
   if (kind === "bucket" && name !== olds.name)

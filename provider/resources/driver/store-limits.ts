@@ -9,6 +9,7 @@ import {
   websiteWarnings,
   type StoreProduct,
 } from "../../contracts/extension/store-warnings";
+import { hasTrait } from "../../contracts/traits";
 import type { DriverReference } from "../../driver/reference";
 import type { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
@@ -57,7 +58,7 @@ export function rejectIneffectiveDeny(
   news: Inputs & { readonly existingBucketId?: unknown },
 ): void {
   // The policy of an adopted bucket is compared with the one in the store, before it is written.
-  if (news.driver.contract !== "cosi.v1alpha1" || Boolean(news.existingBucketId)) return;
+  if (!hasTrait(news.driver, "hasS3Features") || Boolean(news.existingBucketId)) return;
   const [before, after] = [policiesOf(olds), policiesOf(news)];
   const earlier = Object.values(before).filter((policy) => policy !== undefined);
   for (const input of ["settings.policy", "bucketPolicy"] as const) {

@@ -6,6 +6,7 @@ import {
   sslModes,
   verifiesServer,
 } from "../../contracts/postgres-server";
+import { hasTrait } from "../../contracts/traits";
 import { postgresVariables, type PostgresSettings } from "../../driver/postgres-settings";
 import {
   caBundleFormat,
@@ -50,7 +51,7 @@ export function validatePostgres(failures: CheckFailures, inputs: DriverInputs):
   if (inputs.postgres === undefined || isUnknown(inputs.postgres)) return;
   rejectOtherSettings(failures, inputs, "postgres", Object.entries(postgresVariables));
   failures.validate("contract", inputs.contract, (contract) =>
-    contract === "deployment.v1alpha1"
+    hasTrait({ contract }, "hasLogins")
       ? undefined
       : "must be deployment.v1alpha1 when postgres is set: remove it",
   );

@@ -1,5 +1,6 @@
 // Gathers the facts for `decision.ts` from the run, the state and the store.
 import { accountNameOf } from "../../contracts/cosi-2020-07/account-name";
+import { hasTrait } from "../../contracts/traits";
 import { storeScope, type StoreScope } from "../../driver/call/store-scope";
 import type { GrantedRights } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
@@ -95,7 +96,7 @@ async function accountFacts(ctx: RunContext, access: AccessOutputs): Promise<Acc
 /** The store's ID of an account. A grant of cosi-2020-07 does not return it, so it is looked up there. */
 async function accountInStore(ctx: RunContext, access: AccessOutputs): Promise<string | null> {
   const { driver, bucketId, accountId } = access;
-  if (driver.contract !== "cosi-2020-07" || accountId === null) return accountId;
+  if (!hasTrait(driver, "hidesAccountIds") || accountId === null) return accountId;
   const { accounts } = await accountClient(ctx, access, Infinity).listAccounts({ accountIds: [] });
   return accounts.find(({ name }) => name === accountNameOf(bucketId, accountId))?.accountId ?? null;
 }

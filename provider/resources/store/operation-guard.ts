@@ -25,6 +25,7 @@ import type { DriverReference } from "../../driver/reference";
 import type { RunContext } from "../../run/context";
 import type { Ownership } from "../../run/store-records";
 import { formatOrigin } from "../../contracts/origin";
+import { hasTrait } from "../../contracts/traits";
 import type { DeleteStep, Options } from "../../run/steps";
 
 /** The drift that makes the next update look for the resource again. */
@@ -196,7 +197,7 @@ export class OperationGuard<Inputs extends OwnedResource, Outputs extends Stored
 
   /** A class of cosi-2020-07 can bring its own store keys, and the driver's keys may not see what those created. */
   #findable(olds: Outputs): OwnedKind | undefined {
-    return olds.driver.contract === "cosi-2020-07" && olds.objects !== undefined
+    return hasTrait(olds.driver, "takesStoreKeys") && olds.objects !== undefined
       ? undefined
       : this.expect(olds, undefined).created;
   }

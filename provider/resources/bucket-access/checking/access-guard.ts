@@ -1,4 +1,5 @@
 import type { ExpectedStore, Succession } from "../../../contracts/metadata";
+import { hasTrait } from "../../../contracts/traits";
 import { notesIn } from "../../../keys/key-notes";
 import { isTriggered } from "../../../keys/waiting-key";
 import { firstAccountOf } from "../../../run/resource-id";
@@ -43,7 +44,7 @@ export function accessGuard(ctx: RunContext, rejectsKey?: (access: AccessOutputs
 function successionOf(ctx: RunContext, access: AccessInputs, olds?: AccessOutputs): Succession | undefined {
   const { driver, rotation } = access;
   const lineage = firstAccountOf(access);
-  if (driver.contract !== "deployment.v1alpha1" || lineage === undefined) return undefined;
+  if (!hasTrait(driver, "hasLogins") || lineage === undefined) return undefined;
   // Pulumi retries a failed grant as an update, in which the run records no replaced account. The name of the previous
   // account is then derived from the rotation's generation.
   const previous = rotation?.generation

@@ -8,6 +8,7 @@ import type { RunContext } from "../../../run/context";
 import { withCode, type ErrorCode } from "../../../util/errors";
 import type { AccountObservation, AccessObservation } from "./observation";
 import type { AccessOutputs, WaitingAccount } from "../state";
+import { hasTrait } from "../../../contracts/traits";
 
 /**
  * A refresh stores these texts in `drift`. The next update finds them there, checks the store again, and repairs the
@@ -163,10 +164,9 @@ export function warnOfLostRights(
 ): void {
   // A rotation is no remedy for a database: the PostgreSQL driver refuses to rotate a restricted login, because the new
   // login would not have the restriction.
-  const rotation =
-    access.driver.contract === "deployment.v1alpha1"
-      ? ""
-      : ", or change rotation.trigger to get a new account";
+  const rotation = hasTrait(access.driver, "hasLogins")
+    ? ""
+    : ", or change rotation.trigger to get a new account";
   const unless = isKeyDead ? ", unless the store has erased the policy with the secret, as Ceph 16 does" : "";
   const text =
     `The store has restricted account ${access.accountId ?? ""}: ${lost.join("; ")}. That may have stopped a leak, so ` +

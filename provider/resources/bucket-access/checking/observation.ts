@@ -9,6 +9,7 @@ import type {
 } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import type { CallTarget } from "../../../contracts/contract";
 import { extensionClient } from "../../../contracts/extension/client";
+import { hasTrait } from "../../../contracts/traits";
 import { hasCode } from "../../../driver/call/outcome";
 import { storeScope } from "../../../driver/call/store-scope";
 import {
@@ -251,7 +252,7 @@ function whyNotCompared(access: AccessOutputs): Unknown | undefined {
   if (retainedAccount(access) !== undefined) return permanent("the account is adopted");
   // Only the bundled drivers report a store, and can compare accounts. The contract of 2020 is frozen and does not get
   // this feature.
-  if (access.__store === undefined || access.driver.contract === "cosi-2020-07")
+  if (access.__store === undefined || hasTrait(access.driver, "hidesAccountIds"))
     return permanent("its driver does not report accounts, or its state records no store");
   return undefined;
 }

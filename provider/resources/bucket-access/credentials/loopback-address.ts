@@ -1,6 +1,7 @@
 // In a Pod, a loopback address is the Pod itself. A Driver has one if it reaches its store through a port forward or a
 // tunnel, and this keeps that address out of the Secrets, unless the user has set it for the workloads.
 import type { GrantedCredentials } from "../../../contracts/credentials/reader";
+import { hasTrait } from "../../../contracts/traits";
 import { postgresSetting, postgresVariables } from "../../../driver/postgres-settings";
 import { s3Variables } from "../../../driver/s3-settings";
 import { readSecret } from "../../../keys/live-secret";
@@ -107,7 +108,7 @@ function isUnintended(inputs: AccessInputs, host: string | undefined): host is s
 }
 
 function isDatabase({ driver }: AccessInputs): boolean {
-  return driver.contract === "deployment.v1alpha1";
+  return hasTrait(driver, "hasLogins");
 }
 
 function declaredHost(inputs: AccessInputs): string | undefined {

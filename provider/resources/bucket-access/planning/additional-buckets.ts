@@ -7,6 +7,7 @@ import { isOtherDriver } from "../../driver/driver-reference";
 import { adopted } from "../adopting/existing-account";
 import type { AccessInputs, AdditionalBucketInput } from "../inputs";
 import { accessModes, type AccessMode } from "../../../contracts/contract";
+import { hasTrait } from "../../../contracts/traits";
 
 /**
  * Validates `additionalBuckets` and converts it to its stored form. Call it after the rotation is planned: an adopted
@@ -36,7 +37,7 @@ export function checkAdditionalBuckets(
     failures.add("additionalBuckets", "cannot be used with an adopted account, which is never modified.");
   }
   const unsupported =
-    isUnknown(driver.contract) || driver.contract === "cosi.v1alpha1"
+    isUnknown(driver.contract) || hasTrait(driver, "hasS3Features")
       ? recordedUnsupported(ctx, driver, ["additionalBuckets"])
       : "additionalBuckets requires a Driver with the contract cosi.v1alpha1.";
   if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");

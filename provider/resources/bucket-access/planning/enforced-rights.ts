@@ -1,4 +1,5 @@
 import { usedRightsParameters, type RightsParameter } from "../../../contracts/extension/key-rights";
+import { hasTrait } from "../../../contracts/traits";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
 import { isAppAccessUrn, isAppBucketUrn } from "../../../util/type-token";
@@ -18,7 +19,7 @@ export function enforcedRights(inputs: AccessInputs): (RightsParameter | "access
   if (adopted(inputs) !== undefined) return [];
   const { driver, parent, typedParameters = [] } = inputs;
   const parameters = readRecord(inputs.parameters);
-  const isBundled = driver.contract === "cosi.v1alpha1" && isBundledS3Driver(driver);
+  const isBundled = hasTrait(driver, "hasS3Features") && isBundledS3Driver(driver);
   const used = usedRightsParameters((name) => (isUnknown(parameters[name]) ? undefined : parameters[name]));
   const hasTypedMode = "accessMode" in parameters && (isAppBucketUrn(parent) || isAppAccessUrn(parent));
   return [
@@ -35,7 +36,5 @@ export function checkEnforcedRights(ctx: RunContext, failures: CheckFailures, in
 
 /** The prefix of an access with the bundled driver. */
 export function keyPrefixOf({ driver, parameters }: AccessInputs): string | undefined {
-  return driver.contract === "cosi.v1alpha1" && isBundledS3Driver(driver)
-    ? parameters?.["prefix"]
-    : undefined;
+  return hasTrait(driver, "hasS3Features") && isBundledS3Driver(driver) ? parameters?.["prefix"] : undefined;
 }

@@ -1,4 +1,5 @@
 import { loginModes } from "../../../contracts/postgres-server";
+import { hasTrait } from "../../../contracts/traits";
 import { keepNameFromUid } from "../../../kubernetes/identity";
 import type { AccessRecord } from "../../../run/access-records";
 import type { RunContext } from "../../../run/context";
@@ -139,7 +140,7 @@ function computeName(inputs: AccessInputs, replaces: string | undefined): string
   const { driver, parent, bucketName, authenticationType, parameters } = inputs;
   // Released names of cosi-2020-07 do not include the ServiceAccount in their hash, and a generated name must never
   // change.
-  const serviceAccount = driver.contract === "cosi.v1alpha1" ? (inputs.serviceAccount ?? null) : null;
+  const serviceAccount = hasTrait(driver, "hasS3Features") ? (inputs.serviceAccount ?? null) : null;
   return generatedName(inputs, {
     parent,
     driverName: driver.driverName,

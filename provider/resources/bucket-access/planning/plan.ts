@@ -15,7 +15,7 @@ import { newTokenFile, requestedAccount, type AccessHistory } from "../state";
 import { announceDueChange } from "../../../keys/due-change";
 import { rotationTime } from "../../../keys/key-times";
 import { protocols } from "../../../contracts/contract";
-import { contractProblem } from "../../../contracts/traits";
+import { contractProblem, hasTrait } from "../../../contracts/traits";
 import { knownContract, propertyName, contractTerms } from "../../../contracts/registry";
 import {
   keepClassDriver,
@@ -182,7 +182,7 @@ function validateInputs(
       permissionsMapProblem({ driver: inputs.driver, policyActions: policyActions ?? null }),
   );
   failures.validate("serviceAccount", inputs.serviceAccount ?? undefined, () =>
-    inputs.driver.contract === "cosi.v1alpha1" ? undefined : unsupportedFieldProblem(inputs),
+    hasTrait(inputs.driver, "hasS3Features") ? undefined : unsupportedFieldProblem(inputs),
   );
   checkServiceAccount(ctx, failures, inputs, news.rotation);
   const wrongContract = contractProblem(inputs.driver, resourceKind, { isAccess: true });
@@ -302,8 +302,8 @@ function expectedCredentials({ protocol, authenticationType, driver }: AccessInp
   };
 }
 
-function isBundled({ s3, contract }: AccessInputs["driver"]): boolean {
-  return isRecord(s3) && contract === "cosi.v1alpha1";
+function isBundled(driver: AccessInputs["driver"]): boolean {
+  return isRecord(driver.s3) && hasTrait(driver, "hasS3Features");
 }
 
 /** Protects an adopted account from being revoked by any resource that this run deletes. */
@@ -378,7 +378,7 @@ function permissionsMapProblem({
   parameters,
   policyActions = null,
 }: Pick<AccessInputs, "driver" | "parameters" | "policyActions">): string | undefined {
-  if (driver.contract !== "cosi-2020-07" || containsUnknown([parameters, policyActions])) return undefined;
+  if (!hasTrait(driver, "namesTerms") || containsUnknown([parameters, policyActions])) return undefined;
   const named = parameters ?? {};
   // Type errors are reported elsewhere.
   const problem = isRecord(named) ? permissionsProblem({ parameters: named, policyActions }) : undefined;

@@ -5,6 +5,7 @@ import {
   serviceAccountFormats,
   serviceAccountParameter,
 } from "../../../contracts/extension/roles";
+import { hasTrait } from "../../../contracts/traits";
 import type { DriverReference } from "../../../driver/reference";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
@@ -18,7 +19,7 @@ import type { AccessInputs } from "../inputs";
  * ServiceAccount, so drivers with the capability `roles` read it from a parameter.
  */
 function isKeyless({ driver, authenticationType }: AccessInputs): boolean {
-  return driver.contract === "cosi.v1alpha1" && authenticationType === "IAM";
+  return hasTrait(driver, "hasS3Features") && authenticationType === "IAM";
 }
 
 function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInputs["serviceAccount"] {
@@ -69,7 +70,7 @@ export function checkServiceAccount(
   declaredRotation: AccessInputs["rotation"],
 ): void {
   const { driver, authenticationType } = inputs;
-  if (driver.contract === "cosi.v1alpha1" && authenticationType === "Key") {
+  if (hasTrait(driver, "hasS3Features") && authenticationType === "Key") {
     failures.validate(
       "serviceAccount",
       inputs.serviceAccount ?? undefined,

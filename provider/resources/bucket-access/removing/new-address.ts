@@ -3,13 +3,14 @@
 import { status } from "@grpc/grpc-js";
 import { DriverCallError } from "../../../driver/call/driver-call-error";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
-import type { DriverReference } from "../../../driver/reference";
+import { type DriverReference, sharesIds } from "../../../driver/reference";
 import type { RunContext } from "../../../run/context";
 import { identifyAccess } from "../../../run/resource-id";
 import { type CosiError, withCode } from "../../../util/errors";
 import { reachesOtherAddress } from "../../driver/other-address";
 import { isUnreachable, tryStore } from "../../store/store-presence";
 import type { CheckedInputs } from "../inputs";
+import { hasTrait } from "../../../contracts/traits";
 
 /**
  * Call after the revoke of an account. In a removal, repeats it with the settings in the Driver's own state entry, if they
@@ -28,10 +29,13 @@ export async function revokeAtNewAddress(
   // Only the bundled drivers record a store, and only they check the owner.
   if (expected?.intent !== "remove" || owners === undefined) return;
   // Its revoke reads Kubernetes objects, which are gone by the Driver's delete.
-  if (driver.contract === "cosi-2020-07") return;
+  if (hasTrait(driver, "takesStoreKeys")) return;
   const known = [driver, ctx.drivers.current(driver)];
   await ctx.drivers.withOwnEntry(driver.seed, async (stored) => {
-    if (stored.contract !== driver.contract || !known.every((one) => reachesOtherAddress(one, stored)))
+    if (
+      !sharesIds(stored.contract, driver.contract) ||
+      !known.every((one) => reachesOtherAddress(one, stored))
+    )
       return;
     const access = { ...inputs, driver: besideCurrent(stored, driver) };
     if (

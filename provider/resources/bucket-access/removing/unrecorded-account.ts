@@ -1,6 +1,7 @@
 // Revokes an account whose ownership record was removed in the store.
 import type { CallTarget } from "../../../contracts/contract";
 import { extensionClient } from "../../../contracts/extension/client";
+import { hasTrait } from "../../../contracts/traits";
 import { storeScope } from "../../../driver/call/store-scope";
 import type { RevokePermit } from "../../../keys/revoke";
 import type { RunContext } from "../../../run/context";
@@ -33,12 +34,11 @@ export async function revokeUnrecorded(
   if (!isUnrecorded || !isIssued || expected === undefined) throw rejection;
   const { driver, bucketId } = inputs;
   // An import copies a database's logins with their passwords, so a removal must end them in the accepted store too.
-  const isCopiedLogin = driver.contract === "deployment.v1alpha1" && expected.intent === "remove";
+  const isCopiedLogin = hasTrait(driver, "hasLogins") && expected.intent === "remove";
   if (formerStore !== undefined && !isCopiedLogin) throw rejection;
   // Disabling a login needs no parameters. Sending them would mask words such as "admin" in the driver's advice.
   const parameters = formerStore === undefined ? (inputs.parameters ?? {}) : {};
-  // The request needs the account's ID in the store, and cosi-2020-07 identifies accounts in another way.
-  if (driver.contract === "cosi-2020-07") throw rejection;
+  if (hasTrait(driver, "hidesAccountIds")) throw rejection;
   await extensionClient(connect(ctx, driver), target)
     .revokeUnrecordedAccount({ bucketId, accountId, parameters, ...key })
     .catch((error: unknown) => {

@@ -4,6 +4,7 @@ import type { ReleasedBucket } from "../../../../gen/extension.v1/pulumicosi/ext
 import { bundledDriverName } from "../../../contracts/driver-name";
 import { extensionClient } from "../../../contracts/extension/client";
 import { contractTerms } from "../../../contracts/registry";
+import { hasTrait } from "../../../contracts/traits";
 import { hasCode } from "../../../driver/call/outcome";
 import type { RunContext } from "../../../run/context";
 import { errorDetail, withCode } from "../../../util/errors";
@@ -93,5 +94,5 @@ function clientOf(ctx: RunContext, bucket: CheckedInputs) {
 
 /** A class of cosi-2020-07 can bring the store's keys, so its driver may have none with which to list the store. */
 function mayLackKeys({ driver, objects }: CheckedInputs): boolean {
-  return driver.contract === "cosi-2020-07" && objects !== undefined;
+  return hasTrait(driver, "takesStoreKeys") && objects !== undefined;
 }
