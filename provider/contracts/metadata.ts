@@ -104,17 +104,6 @@ export const unrecordedMetadata = "pulumi-cosi-unrecorded";
 /** Trailer of a call that was rejected because of {@link ExpectedOwners.requiresRecord}. Its value is the bucket's ID. */
 export const unrecordedBucketMetadata = "pulumi-cosi-unrecorded-bucket";
 
-/** Trailer of a cosi.v1alpha2 grant with an owner, with {@link GrantDetails} as JSON. Only the bundled driver sends it. */
-export const grantDetailsMetadata = "pulumi-cosi-grant-bin";
-
-/** What a grant of cosi.v1alpha1 returns, and one of cosi.v1alpha2 has no field for. It has no secrets. */
-export interface GrantDetails {
-  /** The account's ID in the store. The extension's calls need it, and a revoke of either contract accepts it. */
-  readonly accountId: string;
-  /** For a ServiceAccount: `roleArn`, `roleId`, `stsEndpoint` and `audience`. */
-  readonly role?: Readonly<Record<string, string>> | undefined;
-}
-
 /** Trailer with one warning for the user, from a call that succeeded. It can be repeated. */
 export const warningMetadata = "pulumi-cosi-warning-bin";
 
