@@ -19,6 +19,8 @@ import { FakeRookProvisioner } from "./fake-rook-provisioner";
 import { startRealOperator } from "./real-operator";
 import { StandInController } from "./stand-in-controller";
 import { operatorProvisioner, StandInOperator } from "./stand-in-operator";
+import { kinds } from "./v1alpha2/crds";
+import { Installation } from "./v1alpha2/installation";
 
 const apiGroup = "rbac.authorization.k8s.io";
 const kind = (name: string) => ({
@@ -34,41 +36,64 @@ interface Options {
   readonly storeName?: StoreName;
   /** Who serves ObjectBucketClaims. The real controller needs Go. @default "stand-in" */
   readonly operator?: "stand-in" | "real";
+  /** The COSI API that the cluster starts with. `controller` serves v1alpha1, and `v1alpha2` the other. @default "v1alpha1" */
+  readonly version?: "v1alpha1" | "v1alpha2";
+  /** Adds the garbage collector and the clean-up of namespaces. @default only for the real operator */
+  readonly controllerManager?: boolean;
 }
 
 /** A real API server, store and driver with a stand-in controller, and the classes `gold` (Delete), `safe` (Retain) and `keys`. */
-export async function startControllerEnvironment({ storeName = "seaweedfs", operator }: Options = {}) {
+export async function startControllerEnvironment({
+  storeName = "seaweedfs",
+  operator,
+  version = "v1alpha1",
+  // The real operator leaves a claim's Secret and ConfigMap to the garbage collector.
+  controllerManager = operator === "real",
+}: Options = {}) {
   // The store comes first, so that no server is left running if it is unavailable.
   const store = await startLocalStore(storeName);
-  // The real operator leaves a claim's Secret and ConfigMap to the garbage collector.
-  const cluster = await Cluster.start({ controllerManager: operator === "real" });
+  const cluster = await Cluster.start({ controllerManager });
   const { client } = cluster;
   const { kubeconfig } = cluster.plane;
   const [driver] = await Promise.all([
     startStoreDriver(store),
-    cluster.installDefinitions(),
+    version === "v1alpha1" ? cluster.installDefinitions() : undefined,
     createProvider(new RunContext()).create({ kubernetes: { kubeconfig }, model: modelName, owner: "admin" }),
   ]);
   const { name: driverName } = await driver.client.getInfo();
   for (const [name, policy] of Object.entries({ gold: "Delete", safe: "Retain" })) {
-    await client.create(bucketClassKind, { metadata: { name }, driverName, deletionPolicy: policy });
+    if (version === "v1alpha1")
+      await client.create(bucketClassKind, { metadata: { name }, driverName, deletionPolicy: policy });
     await client.create(storageClassKind, {
       metadata: { name },
       provisioner: operatorProvisioner,
       reclaimPolicy: policy,
     });
   }
-  await client.create(bucketAccessClassKind, {
-    metadata: { name: "keys" },
-    driverName,
-    authenticationType: "Key",
-  });
   const provisioner = new FakeRookProvisioner(store, driver);
   const standInOperator = new StandInOperator(client, provisioner);
   const real =
     operator === "real" ? await startRealOperator(kubeconfig, provisioner, store.folder) : undefined;
   const controller = new StandInController(client, driver, real ? undefined : standInOperator);
-  await controller.start(kubeconfig);
+  const v1alpha2 = new Installation({
+    client,
+    kubeconfig,
+    driverName,
+    driverEndpoint: driver.endpoint,
+    folder: store.folder,
+  });
+  if (version === "v1alpha1") {
+    await client.create(bucketAccessClassKind, {
+      metadata: { name: "keys" },
+      driverName,
+      authenticationType: "Key",
+    });
+    await controller.start(kubeconfig);
+  } else {
+    await v1alpha2.installDefinitions();
+    await v1alpha2.createClasses();
+    await v1alpha2.start();
+  }
 
   async function bindRole(user: string, namespace: string, rules: readonly object[]): Promise<void> {
     const metadata = { namespace, name: user === namespace ? "team" : user };
@@ -109,6 +134,7 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
     driver,
     driverName,
     controller,
+    v1alpha2,
     provisioner,
     standInOperator,
 
@@ -126,11 +152,31 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
         },
       }),
 
-    /** The key in a Secret's BucketInfo. */
+    /** Creates a v1alpha2 Bucket object for existing data, which only the given claim can bind. */
+    createStaticBucketFor: (
+      name: string,
+      existingBucketID: string,
+      bucketClaimRef: { namespace: string; name: string },
+      deletionPolicy = "Retain",
+    ) =>
+      client.create(kinds.bucket, {
+        metadata: { name },
+        spec: { existingBucketID, deletionPolicy, driverName, bucketClaimRef, protocols: ["S3"] },
+      }),
+
+    /** The key in a Secret that the sidecar of either version has written. */
     async key(namespace: string, name: string) {
-      const info: unknown = JSON.parse(
-        decoded(secretFormat, await cluster.get(secretKind, name, namespace))["BucketInfo"] ?? "",
-      );
+      const data = decoded(secretFormat, await cluster.get(secretKind, name, namespace));
+      if ("COSI_PROTOCOL" in data) {
+        return {
+          bucket: data["BUCKET_NAME"] ?? "",
+          endpoint: data["AWS_ENDPOINT_URL"] ?? "",
+          region: data["AWS_DEFAULT_REGION"] ?? "",
+          accessKeyId: data["AWS_ACCESS_KEY_ID"] ?? "",
+          secretAccessKey: data["AWS_SECRET_ACCESS_KEY"] ?? "",
+        };
+      }
+      const info: unknown = JSON.parse(data["BucketInfo"] ?? "");
       const field = (key: string) => stringAt(info, "spec", "secretS3", key) ?? "";
       return {
         bucket: stringAt(info, "spec", "bucketID") ?? stringAt(info, "spec", "bucketName") ?? "",
@@ -176,6 +222,7 @@ export async function startControllerEnvironment({ storeName = "seaweedfs", oper
     async stop(): Promise<void> {
       await controller.setBehavior("stuck");
       await real?.stop();
+      await v1alpha2.stop();
       await Promise.all([driver.stop(), store.stop(), cluster.stop()]);
     },
   };
