@@ -1,7 +1,7 @@
 import { secretsWithin } from "../../util/secrets/address-password";
 import type { Logger } from "../../util/logger";
-import { wordsOf } from "../../util/secrets/secret-names";
-import { isRecord, secretOutput } from "../../util/values";
+import { isSecretName, wordsOf } from "../../util/secrets/secret-names";
+import { isRecord, secretOutput, tryParseJson } from "../../util/values";
 
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
 const addressKey =
@@ -33,10 +33,21 @@ export function rememberCredentials(
   values: Readonly<Record<string, string>>,
   names: readonly (string | null)[] = [values["PGUSER"] ?? null],
 ): void {
-  for (const [key, value] of Object.entries(values)) {
-    const secrets = [...(isAddressKey(key) || origin.test(value) ? [] : [value]), ...secretsWithin(value)];
+  const entries = Object.entries(values);
+  const addresses = new Set(entries.flatMap(addressesIn));
+  for (const [key, value] of entries) {
+    // `secretKeys` can copy an address to any key. A password that happens to equal an address stays masked.
+    const isAddress = isAddressKey(key) || origin.test(value) || (addresses.has(value) && !isSecretName(key));
+    const secrets = [...(isAddress ? [] : [value]), ...secretsWithin(value)];
     for (const secret of secrets) if (!names.includes(secret)) log.secrets.remember(secret);
   }
+}
+
+/** The addresses in an entry, which can be a JSON document such as `BucketInfo`. */
+function addressesIn([key, value]: [string, unknown]): string[] {
+  if (typeof value === "string" && isAddressKey(key)) return [value];
+  const document = typeof value === "string" && value.startsWith("{") ? tryParseJson(value) : value;
+  return isRecord(document) ? Object.entries(document).flatMap(addressesIn) : [];
 }
 
 /** Marks an output as secret if any address in it contains a password or a signature. */

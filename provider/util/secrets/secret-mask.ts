@@ -84,9 +84,7 @@ export class WordMask {
 
 /** Matches the strings, longest first, where no letter or digit is adjacent. */
 function wholeWords(texts: ReadonlySet<string>): RegExp {
-  const choices = [...texts]
-    .sort((a, b) => b.length - a.length)
-    .map((text) => text.replaceAll(/[\\^$.*+?()[\]{}|/]/g, "\\$&"));
+  const choices = [...texts].sort((a, b) => b.length - a.length).map((text) => RegExp.escape(text));
   // Match existing placeholders first, so that the value `secret` does not nest them.
   return new RegExp(`\\[secret\\]|(?<![\\p{L}\\p{N}])(?:${choices.join("|")})(?![\\p{L}\\p{N}])`, "giu");
 }

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { isAddressKey } from "../../../../provider/contracts/credentials/masking";
+import { isAddressKey, rememberCredentials } from "../../../../provider/contracts/credentials/masking";
+import { Logger } from "../../../../provider/util/logger";
 
 describe("isAddressKey", () => {
   it("is true for location keys in any spelling", () => {
@@ -35,5 +36,35 @@ describe("isAddressKey", () => {
     ]) {
       assert.equal(isAddressKey(key), false, key);
     }
+  });
+});
+
+describe("the masked values of a Secret", () => {
+  const shown = (data: Record<string, string>, text: string) => {
+    const log = new Logger();
+    rememberCredentials(log, data);
+    return log.secrets.apply(text);
+  };
+  const login = { PGDATABASE: "flows", PGUSER: "login-1", PGPASSWORD: "hunter22" };
+
+  it("exclude an address that is copied to another key", () => {
+    assert.equal(shown({ ...login, DB_NAME: "flows", DB_USER: "login-1" }, "flows login-1"), "flows login-1");
+    assert.equal(shown({ BUCKET_NAME: "photos", MEDIA: "photos" }, "photos"), "photos");
+    const BucketInfo = JSON.stringify({
+      spec: { bucketName: "photos", secretS3: { accessSecretKey: "hunter22" } },
+    });
+    assert.equal(
+      shown({ BucketInfo, MEDIA: "photos", SK: "hunter22" }, "photos hunter22"),
+      "photos [secret]",
+    );
+  });
+
+  it("include a password that equals an address, or is copied to an address key", () => {
+    assert.equal(shown({ ...login, PGPASSWORD: "flows" }, "flows"), "[secret]");
+    assert.equal(shown({ ...login, DB_HOST: "hunter22" }, "hunter22"), "[secret]");
+  });
+
+  it("include any other value, such as that of a secret template", () => {
+    assert.equal(shown({ ...login, SALT: "pepper" }, "flows pepper"), "flows [secret]");
   });
 });
