@@ -13,6 +13,8 @@ export interface Limit {
   readonly resets?: true;
   /** It narrows an expiry, so a plain `undefined` counts as missing too. See `unset-filters.ts`. */
   readonly isFilter?: true;
+  /** A program usually reads it from a file, and `readFileSync` keeps a byte order mark. The mark is dropped. */
+  readonly isFileText?: true;
   /** Only its parts are guarded. */
   readonly isContainer?: true;
   readonly members?: Limits;
@@ -36,8 +38,13 @@ export const decidingText: Limit = { ...optionalText, isNonePlain: true };
 /** The claim that alone may bind a static bucket or deployment. */
 export const reservation: Limit = { members: { namespace: {}, name: {} } };
 
+const document: Limit = { isFileText: true };
+
+/** PEM text limits nothing, so it may be missing. */
+const pem: Limit = { ...document, isContainer: true };
+
 /** Only the driver knows which of its parameters are limits, so all are guarded. */
-const map: Limit = { none: {}, each: {} };
+const map: Limit = { none: {}, members: { bucketPolicy: document, bucketLifecycle: document }, each: {} };
 
 const policy: Limit = { none: "Retain" };
 const furtherBuckets = listOf({ accessMode: optionalText });
@@ -46,7 +53,7 @@ const settings: Limit = {
   none: {},
   members: {
     versioning: { none: false, resets: true },
-    policy: { none: "", resets: true },
+    policy: { ...document, none: "", resets: true },
     lifecycleRules: listOf({
       enabled: { none: true },
       prefix: filter({ none: "" }),
@@ -93,4 +100,7 @@ export const limits: Limits = {
   parameters: map,
   deploymentContext: map,
   additionalConfig: map,
+  // Text from files
+  caBundle: pem,
+  tls: within({ ca: pem, cert: pem, key: pem }),
 };

@@ -61,7 +61,7 @@ export function omitNones<Inputs extends object>(inputs: Inputs, exceptions: Lim
 }
 
 /**
- * Omits the values for "none" that no provider knows. It also makes a missing output unknown, so that the program's own
+ * Omits the values for "none" that no provider knows, and byte order marks. It also makes a missing output unknown, so that the program's own
  * validation skips it, and the error comes from a provider.
  */
 function withoutNones(value: unknown, limit: Limit, mapOutput: MapOutput): unknown {
@@ -73,6 +73,7 @@ function withoutNones(value: unknown, limit: Limit, mapOutput: MapOutput): unkno
     const inner = withoutNones(value.value, limit, mapOutput);
     return inner === undefined ? undefined : secretOutput(inner);
   }
+  if (limit.isFileText && typeof value === "string") return value.replace(/^\uFEFF/, "");
   if (limit.omitsNone && isNone(value, limit.none)) return undefined;
   const changed = partsOf(value, limit)
     .map((part) => ({ ...part, result: withoutNones(part.value, part.limit, mapOutput) }))

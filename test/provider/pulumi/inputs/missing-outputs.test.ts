@@ -66,6 +66,20 @@ describe("the guard of limits", () => {
     }
   });
 
+  it("drops the byte order mark of documents and PEM text, and of nothing else", async () => {
+    const texts = (mark: string, input: (text: string) => unknown = String) => ({
+      settings: { policy: input(`${mark}{}`) },
+      parameters: { bucketPolicy: input(`${mark}{}`), vendor: "\uFEFFkept" },
+      additionalConfig: { bucketLifecycle: input(`${mark}{}`) },
+      caBundle: input(`${mark}-----BEGIN`),
+      tls: { ca: input(`${mark}a`), cert: input(`${mark}b`), key: input(`${mark}c`) },
+    });
+    assert.deepEqual(omitNones(texts("\uFEFF")), texts(""));
+    const { args } = guardLimits("Bucket a", texts("\uFEFF", pulumi.secret));
+    assert.deepEqual(await resolveInput(args), await resolveInput(texts("", pulumi.secret)));
+    assert.equal(await stopOf({ caBundle: missing(), tls: { ca: missing() } }), undefined);
+  });
+
   it("leaves a failed output to its consumer", async () => {
     const prefix = Promise.reject(new Error("failed"));
     const { args, stop } = guardLimits("Bucket a", { prefix });
