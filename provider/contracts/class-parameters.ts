@@ -68,6 +68,11 @@ export function invalidClassMessage(subject: string, problem: string): string {
   return `${subject} ${problem}. Have the class corrected, then run \`pulumi up --refresh\`.`;
 }
 
+/** The parameter rules of a bundled driver, or `undefined` for any other driver. */
+export function bundledRules(driver: ClassDriver, use: ClassUse): Rules | undefined {
+  return rulesOf(plain(driver) as ClassDriver, use, undefined);
+}
+
 function rulesOf(
   { driverName, contract, command, s3, postgres }: ClassDriver,
   use: ClassUse,

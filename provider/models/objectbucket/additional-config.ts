@@ -1,3 +1,5 @@
+import type { Rules } from "../../contracts/fields/parameter-rules";
+import { nearName } from "../../util/near-name";
 import { documentLimitProblem, isWithinDocumentLimits } from "../../util/json-text";
 import { billionthsOf } from "../../util/quantity";
 import { canonical, isRecord, isUnknown, mapValues, tryParseJson } from "../../util/values";
@@ -62,6 +64,8 @@ const classOnlyKeys: readonly string[] = [
 export interface ConfigRules {
   readonly allowed: readonly string[];
   readonly parameters: StringMap;
+  /** Only the keys of a bundled driver are known. */
+  readonly driverRules?: Rules | undefined;
 }
 
 /** Validates `additionalConfig`, skipping unknown values. An empty string is always valid and removes the setting. */
@@ -78,7 +82,8 @@ export function additionalConfigProblem(config: unknown, rules: ConfigRules): st
   return problem === undefined ? undefined : `combined with the class parameters ${problem}`;
 }
 
-function entryProblem(key: string, value: unknown, { allowed, parameters }: ConfigRules): string | undefined {
+function entryProblem(key: string, value: unknown, rules: ConfigRules): string | undefined {
+  const { allowed, parameters, driverRules } = rules;
   const named = JSON.stringify(key);
   if (typeof value !== "string") {
     return `key ${named} must have a string value`;
@@ -88,14 +93,22 @@ function entryProblem(key: string, value: unknown, { allowed, parameters }: Conf
   if (fromClass !== undefined || classOnlyKeys.includes(key)) {
     return `key ${named} can only be set by the class. Remove it or use another class`;
   }
-  if (!allowed.includes(key)) {
-    return (
-      `key ${named} is not allowed by the class (allowed: ${listed(allowed)}). Remove it or add it to ` +
-      "allowedAdditionalConfig"
-    );
-  }
-  const problem = value === "" ? undefined : known.get(key)?.problem?.(value);
+  const invalid = value === "" ? undefined : known.get(key)?.problem?.(value);
+  const notAllowed =
+    `is not allowed by the class (allowed: ${listed(allowed)}). Remove it or add it to ` +
+    "allowedAdditionalConfig";
+  // To allow a key does not help if the driver then rejects it.
+  const problem = allowed.includes(key)
+    ? invalid
+    : ((driverRules && (unknownKeyProblem(key, driverRules) ?? invalid)) ?? notAllowed);
   return problem === undefined ? undefined : `key ${named} ${problem}`;
+}
+
+function unknownKeyProblem(key: string, driverRules: Rules): string | undefined {
+  if (Object.hasOwn(driverRules, key)) return undefined;
+  const near = nearName(key, Object.keys(driverRules));
+  const advice = near === undefined ? `use a setting: ${listed(knownConfigKeys)}` : `rename it to "${near}"`;
+  return `is unknown to the driver. Remove it, or ${advice}`;
 }
 
 /** OBC-034: the object store's name has two keys. */

@@ -60,7 +60,7 @@ export async function resolveClaim(
 ): Promise<ResolvedClaim> {
   await requireDialect(client, inputs.dialect);
   const storageClass = inputs.storageClass ?? (await lookUpClass(ctx, client, inputs));
-  const [problem] = claimProblems(inputs, storageClass, {
+  const [problem] = claimProblems(ctx, inputs, storageClass, {
     isNew: uid === undefined,
     isConfigNew,
   });

@@ -1,3 +1,5 @@
+import { bundledRules } from "../../contracts/class-parameters";
+import type { RunContext } from "../../run/context";
 import { containsUnknown } from "../../util/values";
 import { additionalConfigProblem } from "./additional-config";
 import type { ClaimInputs } from "./claim-state";
@@ -17,6 +19,7 @@ export interface ClaimProblem {
 
 type NewClaim = Pick<
   ClaimInputs,
+  | "driverName"
   | "namespace"
   | "name"
   | "bucketName"
@@ -38,6 +41,7 @@ interface NewValues {
 
 /** Validates a claim against its class, skipping unknown values. */
 export function claimProblems(
+  ctx: RunContext,
   claim: NewClaim,
   storageClass: ClaimClass,
   { isNew, isConfigNew }: NewValues,
@@ -45,7 +49,7 @@ export function claimProblems(
   const problems: (ClaimProblem | undefined)[] = [
     classProblem(claim, storageClass),
     isNew ? bucketProblem(claim, storageClass) : undefined,
-    isConfigNew ? configProblem(claim, storageClass) : undefined,
+    isConfigNew ? configProblem(ctx, claim, storageClass) : undefined,
   ];
   return problems.filter((problem) => problem !== undefined);
 }
@@ -117,9 +121,14 @@ function bucketProblem(claim: NewClaim, { parameters }: ClaimClass): ClaimProble
   return text === undefined ? undefined : { input: "generateBucketName", text };
 }
 
-function configProblem(claim: NewClaim, { parameters }: ClaimClass): ClaimProblem | undefined {
+function configProblem(
+  ctx: RunContext,
+  claim: NewClaim,
+  { parameters }: ClaimClass,
+): ClaimProblem | undefined {
   const { additionalConfig, allowedAdditionalConfig: allowed } = claim;
   if (containsUnknown([additionalConfig, parameters])) return undefined;
-  const text = additionalConfigProblem(additionalConfig, { allowed, parameters });
+  const driverRules = bundledRules(ctx.drivers.named(claim.driverName) ?? {}, "both");
+  const text = additionalConfigProblem(additionalConfig, { allowed, parameters, driverRules });
   return text === undefined ? undefined : { input: "additionalConfig", text };
 }

@@ -143,7 +143,7 @@ export function createProvider(ctx: RunContext) {
         const invalid = isNew || retakesClass ? invalidClass(ctx, inputs, storageClass) : undefined;
         if (invalid !== undefined) failures.add("", invalid);
         const isConfigNew = isNew || !sameConfig(olds.additionalConfig, news.additionalConfig);
-        for (const { input, text } of claimProblems(inputs, storageClass, { isNew, isConfigNew })) {
+        for (const { input, text } of claimProblems(ctx, inputs, storageClass, { isNew, isConfigNew })) {
           failures.add(input, text);
         }
       }

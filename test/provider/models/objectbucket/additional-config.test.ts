@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
+import { bundledRules } from "../../../../provider/contracts/class-parameters";
 import {
   additionalConfigProblem,
   createParameters,
@@ -92,6 +93,18 @@ describe("the additionalConfig of a claim", () => {
       assert.equal(problemOf(config, {}, [key]), undefined, key);
       assert.match(problemOf(config, {}, []) ?? "", /\(allowed: none\)/, key);
     }
+  });
+
+  it("reports what the bundled driver would reject before it advises to allow the key", () => {
+    const driverRules = bundledRules({ command: ["cosi-driver-s3"] }, "both");
+    const problem = (config: object) =>
+      additionalConfigProblem(config, { allowed: defaultAllowedConfig, parameters: {}, driverRules }) ?? "";
+    assert.match(problem({ expiry: "<xml/>" }), /^key "expiry" is unknown to the driver.*"bucketLifecycle"/);
+    assert.match(problem({ bucketlifecycle: "<xml/>" }), /rename it to "bucketLifecycle"/);
+    assert.match(problem({ bucketLifecycle: "<xml/>" }), /is not a JSON object/);
+    assert.match(problem({ bucketLifecycle: '{"Rules":[{"ID":"a"}]}' }), /add it to allowedAdditionalConfig/);
+    assert.equal(problem({ maxSize: "1Gi" }), "");
+    assert.equal(bundledRules({ driverName: "vendor.example.test" }, "both"), undefined);
   });
 
   it("requires quotas to be quantities [OBC-080]", () => {
