@@ -113,7 +113,7 @@ export class KeyTrials {
     this.#waits.set(endpoint, wait);
     const timedOut = { outcome: "unreachable", detail: `${endpoint} did not respond in time` } as const;
     const remaining = wait.end - Date.now();
-    if (remaining <= 0) return wait.failure ?? timedOut;
+    if (!(remaining > 0)) return wait.failure ?? timedOut;
     const signal = AbortSignal.timeout(remaining);
     const result = await probeBucket(target, remaining);
     if (signal.aborted) wait.end = 0;

@@ -18,8 +18,12 @@ async function main(paths: readonly string[]): Promise<number> {
   try {
     const stryker = await Stryker.prepare(root, folder);
     let failed = 0;
-    for (const target of targets) {
-      const score = scoreOf(await stryker.run(target), target.required);
+    for (const [index, target] of targets.entries()) {
+      console.log(`[${index + 1}/${targets.length}] ${target.file}`);
+      const report = await stryker.run(target, (line) => {
+        console.log(`  ${line}`);
+      });
+      const score = scoreOf(report, target.required);
       print(target.file, score);
       if (score.problems.length > 0) failed += 1;
     }

@@ -7,6 +7,7 @@ import type { FileReport } from "./score";
 import type { Target } from "./targets";
 
 const notCopied = ["node_modules", ".git", ".setup", "dist"];
+const progressIntervalMs = 30_000;
 
 /** Runs StrykerJS in a copy of the checkout, so that even a killed run leaves no mutant in the user's sources. */
 export class Stryker {
@@ -32,13 +33,20 @@ export class Stryker {
     return new Stryker(modules, copy);
   }
 
-  /** @throws Error with Stryker's output if it fails, as it does if a test fails without any mutant. */
-  async run(target: Target): Promise<FileReport> {
+  /**
+   * @param onProgress Receives Stryker's latest line at intervals.
+   * @throws Error with Stryker's output if it fails, as it does if a test fails without any mutant.
+   */
+  async run(target: Target, onProgress: (line: string) => void): Promise<FileReport> {
     const [config, report, log] = [this.#file("config.json"), this.#file("report.json"), this.#file("log")];
     await rm(report, { force: true });
     await writeFile(config, JSON.stringify(this.#configOf(target, report)));
     const program = join(this.modules, "@stryker-mutator", "core", "bin", "stryker.js");
-    const { code } = await runChild(process.execPath, [program, "run", config], { cwd: this.copy, log });
+    const timer = setInterval(() => void lastLines(log, 1).then(onProgress), progressIntervalMs);
+    const options = { cwd: this.copy, log };
+    const { code } = await runChild(process.execPath, [program, "run", config], options).finally(() => {
+      clearInterval(timer);
+    });
     if (code !== 0) throw new Error(`Stryker failed for ${target.file}:\n${await lastLines(log)}`);
     const { files } = JSON.parse(await readFile(report, "utf8")) as { files: Record<string, FileReport> };
     return files[target.file] ?? { source: "", mutants: [] };
@@ -60,7 +68,7 @@ export class Stryker {
       concurrency: 1,
       // Stryker also stops an endless loop by counting, so this limit can be too long for a busy machine to reach.
       timeoutMS: 60_000,
-      reporters: ["json"],
+      reporters: ["json", "progress-append-only"],
       jsonReporter: { fileName: report },
     };
   }

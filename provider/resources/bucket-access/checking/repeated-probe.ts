@@ -15,7 +15,7 @@ export async function repeatProbe(
   let result = await probe();
   for (let delay = 100; isPending(result); delay = Math.min(delay * 2, 2000)) {
     const remaining = deadline - Date.now();
-    if (remaining <= 0) break;
+    if (!(remaining > 0)) break;
     await sleep(Math.min(delay, remaining));
     const next = await probe();
     // If a later probe only fails to reach the store, keep the earlier result, which is the store's last real response.
