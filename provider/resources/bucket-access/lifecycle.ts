@@ -46,7 +46,7 @@ import {
   type AccessOutputs,
 } from "./state";
 import { noteAddress, requireUsableAddress } from "./credentials/loopback-address";
-import { loginOf } from "./credentials/login";
+import { isSameKey, loginOf } from "./credentials/login";
 import { accountOf, activateAccount, guardLostKey, guardReissue } from "./granting/replacement";
 import { errorDetail } from "../../util/errors";
 import { requireRecorded, refreshed } from "../../kubernetes/recorded";
@@ -106,8 +106,8 @@ export async function update(
     return reconcile(ctx, olds, inputs);
   });
   // A repair ends the old key at once. A renewed token is different, because the old token works until it expires.
-  const [before, after] = [olds, plain(outs) as AccessOutputs].map(({ granted }) => loginOf(granted));
-  if (sameValue(before, after) || needsRenewal(olds, inputs)) return { outs };
+  const { granted } = plain(outs) as AccessOutputs;
+  if (isSameKey(olds.granted, granted) || needsRenewal(olds, inputs)) return { outs };
   if (adopted(inputs) === undefined) await reportReplacedKey(ctx, accountOf(ctx, olds));
   else await reportReplacedAdoptedKey(ctx, accountOf(ctx, olds));
   return { outs };

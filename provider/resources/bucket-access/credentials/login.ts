@@ -40,6 +40,17 @@ export function isSameLogin(login: readonly string[], other: readonly string[]):
   return login.length > 0 && login.every((secret) => other.includes(secret));
 }
 
+/** True if both grants authenticate alike, whatever their addresses and the order of their entries. */
+export function isSameKey(one: GrantedCredentials | null, other: GrantedCredentials | null): boolean {
+  const valuesOf = (login: string[]) => new Set(login.filter((value) => !repeatsPassword(value, login)));
+  return valuesOf(loginOf(one)).symmetricDifference(valuesOf(loginOf(other))).size === 0;
+}
+
+/** True for a URL with a password that the login also has on its own. Its address can change while the account stays. */
+function repeatsPassword(value: string, login: readonly string[]): boolean {
+  return secretsWithin(value).some((part) => part !== value && login.includes(part));
+}
+
 /**
  * Returns a predicate that detects the account's credentials among the values of a Secret.
  *
@@ -51,13 +62,10 @@ export function credentialDetector(
 ): CredentialDetector {
   const login = loginOf(granted).filter((secret) => !replacement.includes(secret));
   if (granted === null || login.length === 0) return () => false;
-  // A login value can be a URL that contains the password. Its address can change while the account stays the same, so
-  // the Secret need not have that URL, only the password.
-  const repeatsPassword = (value: string) => secretsWithin(value).some((part) => login.includes(part));
   // A deployment's Secret has all values as the driver returned them, so each must be present. The Secret of a bucket
   // may omit a value, or embed it in a JSON or configuration file, so one match anywhere is enough.
   return "entries" in granted
-    ? (values) => login.every((secret) => values.includes(secret) || repeatsPassword(secret))
+    ? (values) => login.every((secret) => values.includes(secret) || repeatsPassword(secret, login))
     : (values) => login.some((secret) => values.some((value) => hasValue(value, secret)));
 }
 
@@ -88,6 +96,5 @@ function stringLeaves(value: unknown): string[] {
 /** True if the value occurs in the document as a whole token. */
 function containsToken(document: string, secret: string): boolean {
   if (secret.length < minTokenLength) return false;
-  const literal = secret.replaceAll(/[\\^$.*+?()[\]{}|/-]/g, "\\$&");
-  return new RegExp(`(?<![\\w.+/-])${literal}(?![\\w.+/=-])`).test(document);
+  return new RegExp(`(?<![\\w.+/-])${RegExp.escape(secret)}(?![\\w.+/=-])`).test(document);
 }

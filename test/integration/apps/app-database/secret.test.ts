@@ -12,6 +12,8 @@ import { createRunFolder } from "../../../../tools/local/run-folder";
 import { provideTool } from "../../../../tools/toolchain/toolchain";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { query } from "../../../support/drivers/postgres-query";
+import { assertCode } from "../../../support/errors";
+import { startFakePod } from "../../../support/kubernetes/fake-pods";
 import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 import { TestCluster } from "../../../support/sequences/stores/test-cluster";
@@ -192,6 +194,29 @@ describe("the Secret of a database, with a simulated engine and PostgreSQL over 
     assert.notEqual(rotated.data["PGUSER"], first.data["PGUSER"]);
     assert.equal(rotated.data["PGSSLROOTCERT"], "/etc/postgres/ca.crt");
     await rotated.connectAll();
+  });
+
+  it("takes a CA with a byte order mark, from the Driver and from caBundle", async () => {
+    const caBundle = `\uFEFF${authority.cert}`;
+    const driver = forms.postgres({ caFile: undefined, caBundle });
+    await up(driver, { reports: { caBundle, secretMountPath: "/etc/db" } });
+    for (const name of ["orders", "reports"]) {
+      const { data, connectAll } = await pod(name);
+      assert.equal(data["ca.crt"]?.trim(), authority.cert.trim());
+      await connectAll();
+    }
+  });
+
+  it("reports only a login that was replaced, by names that secretKeys also has", async () => {
+    const args = { databaseName: "orders", restartWorkloads: false, secretKeys: { DB_NAME: "PGDATABASE" } };
+    const rotate = (rotation: object) =>
+      up(forms.postgres(), { orders: { ...args, rotation: { waitSeconds: 1, ...rotation } } });
+    await rotate({ everyDays: 90 });
+    await startFakePod(cluster, "staging", "orders", [{ secretRef: { name: "orders" } }]);
+    assert.doesNotMatch(await rotate({ everyDays: 60 }), /OldKeyInUse/);
+    const output = await rotate({ everyDays: 0.000_001 });
+    assertCode(output, "OldKeyValid", "Pod staging/orders");
+    assert.doesNotMatch(output, /\[secret\]/);
   });
 
   it("leaves out a CA that is too large for a variable, and takes caBundle instead", async () => {

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import {
   credentialDetector,
   loginOf,
+  isSameKey,
   isSameLogin,
 } from "../../../../provider/resources/bucket-access/credentials/login";
 import type { AccessOutputs } from "../../../../provider/resources/bucket-access/state";
@@ -103,5 +104,30 @@ describe("detection of an account's credentials", () => {
   it("matches nothing if no credentials are known", () => {
     assert.equal(credentialDetector(outputs(null))(["x"]), false);
     assert.equal(credentialDetector(outputs({ entries: {} }))(["x"]), false);
+  });
+});
+
+describe("whether an update has kept the key", () => {
+  const granted = (postgres: Record<string, string>) => ({ entries: { postgres } });
+  const url = (password: string, host = "db") => `postgresql://da-1:${password}@${host}/orders`;
+  const old = { PGUSER: "da-1", PGPASSWORD: "first-password", DATABASE_URL: url("first-password") };
+
+  it("ignores the order of the entries, and the address", () => {
+    const reversed = Object.fromEntries(Object.entries(old).toReversed());
+    assert.equal(isSameKey(granted(old), granted(reversed)), true);
+    assert.equal(
+      isSameKey(granted(old), granted({ ...old, DATABASE_URL: url(old.PGPASSWORD, "pooler") })),
+      true,
+    );
+  });
+
+  it("detects another password, also if the driver returns only a URL", () => {
+    const renewed = { ...old, PGPASSWORD: "second-password", DATABASE_URL: url("second-password") };
+    assert.equal(isSameKey(granted(old), granted(renewed)), false);
+    assert.equal(
+      isSameKey(granted({ url: old.DATABASE_URL }), granted({ url: renewed.DATABASE_URL })),
+      false,
+    );
+    assert.equal(isSameKey(null, granted(old)), false);
   });
 });
