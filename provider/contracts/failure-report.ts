@@ -14,6 +14,8 @@ const failureReasons = [
   "AdoptionRequired",
   /** The store has rejected the driver's own credentials. */
   "CredentialsRejected",
+  /** A login cannot act as the existing role in the existing database. */
+  "ExistingRefused",
   /** The bucket or database exists, and this driver has not created it. */
   "Foreign",
   /** The name of a new bucket, database or account is in use. */

@@ -1,8 +1,42 @@
 // The parameters of `deployment-driver-postgres`. The driver and previews validate with the same rules.
 import { quote } from "../util/quote";
-import { isExtensionName, maxConnectionLimit } from "./extension/database-settings";
+import { isExtensionName, isSystemDatabase, maxConnectionLimit } from "./extension/database-settings";
 import { OutOfRange, type Rule, type Rules, oneOf } from "./fields/parameter-rules";
 import { loginModes } from "./postgres-server";
+
+/** NAMEDATALEN - 1. The server silently truncates longer names. Requests have the same limit in characters. */
+const MAX_NAME_LENGTH = 63;
+
+/** Invalid as role names, even when quoted. */
+const RESERVED_ROLES: readonly string[] = ["public", "none"];
+
+/** Completes a sentence that starts with the name's field. Undefined for a valid name. */
+export function databaseNameProblem(name: string, maintenanceDatabase?: string): string | undefined {
+  const isReserved = isSystemDatabase(name) || name === maintenanceDatabase;
+  return nameProblem(name) ?? (isReserved ? "is reserved for a system database" : undefined);
+}
+
+/** Like {@link databaseNameProblem}. */
+export function roleNameProblem(name: string): string | undefined {
+  const isReserved = RESERVED_ROLES.includes(name) || name.startsWith("pg_");
+  return nameProblem(name) ?? (isReserved ? "is reserved by PostgreSQL" : undefined);
+}
+
+function nameProblem(name: string): string | undefined {
+  if (name === "") return "is empty";
+  if (name.length > MAX_NAME_LENGTH) return `has ${name.length} characters, ${MAX_NAME_LENGTH} are allowed`;
+  const bytes = Buffer.byteLength(name);
+  if (bytes > MAX_NAME_LENGTH) return `has ${bytes} bytes, but PostgreSQL allows ${MAX_NAME_LENGTH}`;
+  return /\p{Cc}/u.test(name) ? "has a control character" : undefined;
+}
+
+/** The grant parameter that names the role for a login to act as, in a database that the driver did not create. */
+export const existingRoleParameter = "existingRole";
+
+/** The given keys that have no meaning beside {@link existingRoleParameter}, because the role decides the rights. */
+export function existingRoleConflicts(parameters: Readonly<Record<string, unknown>>): string[] {
+  return ["mode", "stableRole", "onRevoke"].filter((key) => parameters[key] !== undefined);
+}
 
 const connectionLimit: Rule = (value) => {
   if (!/^-?\d{1,20}$/.test(value)) return `${quote(value)} is not a whole number`;

@@ -1,49 +1,19 @@
-import { isSystemDatabase } from "../../../provider/contracts/extension/database-settings";
+import { databaseNameProblem, roleNameProblem } from "../../../provider/contracts/postgres-parameters";
 import { DriverError } from "../../common/driver-error";
 import type { Session } from "./session";
 
-/** NAMEDATALEN - 1. The server silently truncates longer names. */
-const MAX_NAME_BYTES = 63;
-
-/** Length limit of names in requests (requirements, "Decided values"). */
-const MAX_NAME_CHARACTERS = 63;
-
-/** Invalid as role names, even when quoted. */
-const RESERVED_ROLES: readonly string[] = ["public", "none"];
-
 /** @throws DriverError `invalid-argument` */
 export function checkDatabaseName(field: string, name: string, maintenanceDatabase: string): void {
-  checkName(field, name);
-  if (isSystemDatabase(name) || name === maintenanceDatabase) {
-    throw new DriverError("invalid-argument", `${field} is reserved for a system database`);
-  }
+  reject(field, databaseNameProblem(name, maintenanceDatabase));
 }
 
 /** @throws DriverError `invalid-argument` */
 export function checkRoleName(field: string, name: string): void {
-  checkName(field, name);
-  if (RESERVED_ROLES.includes(name) || name.startsWith("pg_")) {
-    throw new DriverError("invalid-argument", `${field} is reserved by PostgreSQL`);
-  }
+  reject(field, roleNameProblem(name));
 }
 
-function checkName(field: string, name: string): void {
-  if (name.length > MAX_NAME_CHARACTERS) {
-    throw new DriverError(
-      "invalid-argument",
-      `${field} has ${name.length} characters, ${MAX_NAME_CHARACTERS} are allowed`,
-    );
-  }
-  const bytes = Buffer.byteLength(name);
-  if (bytes > MAX_NAME_BYTES) {
-    throw new DriverError(
-      "invalid-argument",
-      `${field} has ${bytes} bytes, but PostgreSQL allows ${MAX_NAME_BYTES}`,
-    );
-  }
-  if (/\p{Cc}/u.test(name)) {
-    throw new DriverError("invalid-argument", `${field} has a control character`);
-  }
+function reject(field: string, problem: string | undefined): void {
+  if (problem !== undefined) throw new DriverError("invalid-argument", `${field} ${problem}`);
 }
 
 /**
