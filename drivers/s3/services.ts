@@ -9,6 +9,7 @@ import type { StoreConfig } from "./config";
 import { cosi202002 } from "./contracts/cosi-2020-02/services";
 import { cosi202007 } from "./contracts/cosi-2020-07/services";
 import { cosiV1alpha1 } from "./contracts/cosi-v1alpha1/services";
+import { cosiV1alpha2 } from "./contracts/cosi-v1alpha2/services";
 import { extensionService } from "./contracts/extension";
 import { reachService } from "./contracts/reach";
 import type { Driver } from "./core/driver";
@@ -25,6 +26,7 @@ export function servicesOf(
   const calls = new Calls(log, toDriverError, new StoreGuard(storeProbe(driver, config, env)));
   const services = [
     ...cosiV1alpha1(driver, calls),
+    ...cosiV1alpha2(driver, calls),
     ...cosi202007(driver, calls),
     ...cosi202002(driver, calls),
     extensionService(driver, calls),

@@ -21,6 +21,15 @@ export const requestMetadata = "pulumi-cosi-request";
  */
 export const callMetadata = "pulumi-cosi-call";
 
+/**
+ * Request header with the account's name, on both calls of a grant in cosi.v1alpha2, whose second call has no field for it.
+ * `cosi-driver-s3` then uses the same account ID as in cosi.v1alpha1. Other drivers ignore it.
+ */
+export const accountMetadata = "pulumi-cosi-account-bin";
+
+/** Trailer of a role's grant in cosi.v1alpha2, which has no fields for one: `roleArn`, `roleId`, `stsEndpoint` and `audience` as JSON. */
+export const roleMetadata = "pulumi-cosi-role-bin";
+
 /** Request header of a grant, with a {@link Succession} as JSON. Only the bundled drivers use it. */
 export const successionMetadata = "pulumi-cosi-succession-bin";
 

@@ -52,6 +52,12 @@ const STATUS_CODE: Readonly<Record<ErrorKind, status>> = {
   internal: status.INTERNAL,
 };
 
+/** The headers of a request, and the trailers of its response. */
+export interface CallMetadata {
+  readonly headers: Metadata;
+  readonly trailers: Metadata;
+}
+
 /** How one RPC is served. */
 export interface UnaryCall<Request, Response> {
   readonly rpc: string;
@@ -70,6 +76,7 @@ export interface UnaryCall<Request, Response> {
     id: string | undefined,
     succession: Succession | undefined,
     isInCopy: boolean,
+    metadata: CallMetadata,
   ) => Promise<Response>;
   /** The contract's name for an error, used as the message's prefix. @default none */
   readonly errorName?: (error: unknown, kind: ErrorKind) => string | undefined;
@@ -173,7 +180,9 @@ export class Calls {
     const isInCopy = formerStore !== undefined && store?.intent === "remove";
     const response = await collectWarnings(warnings, () =>
       ownerGuard.run(() =>
-        withOrigin(metadata, () => call.handle(request, owner, requestId, succession, isInCopy)),
+        withOrigin(metadata, () =>
+          call.handle(request, owner, requestId, succession, isInCopy, { headers: metadata, trailers }),
+        ),
       ),
     );
     for (const warning of escapeControls(warnings)) {

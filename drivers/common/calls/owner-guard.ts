@@ -81,6 +81,11 @@ export class OwnerGuard {
     return running.run(this, call);
   }
 
+  /** False for a caller without this package's metadata, like the COSI sidecar. */
+  get knowsCaller(): boolean {
+    return this.expected !== undefined;
+  }
+
   /** True if the call must not empty a bucket. An earlier resource may have left `emptyOnDelete` on (DATA-013). */
   get keepsObjects(): boolean {
     return this.expected?.keepsObjects === true;

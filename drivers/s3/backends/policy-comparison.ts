@@ -72,6 +72,11 @@ export function comparePolicy(
   };
 }
 
+/** False only if none of the policies allows anything. One that cannot be read may. */
+export function mayAllow(...policies: readonly unknown[]): boolean {
+  return unreadable(...policies) !== undefined || rulesOf(policies.flatMap(statementsIn), "Allow").length > 0;
+}
+
 /** True if the statements allow anything that the written policy does not. */
 export function allowsMore(statements: readonly PolicyStatement[], written: string): boolean {
   return without(rulesOf(statements, "Allow"), rulesOf(statementsIn(written), "Allow")).length > 0;

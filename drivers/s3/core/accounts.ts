@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { AdditionalBucket } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
-import type { AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
+import type { Access, AccessKey, Backend, Permission, Role, RoleStore, UserStore } from "./backend";
 import type { Buckets } from "./buckets";
 import { checkRequired } from "../../common/calls/fields";
 import { ForeignAccountError, UnrecordedAccountError } from "../../common/calls/owner-guard";
@@ -8,6 +8,7 @@ import { DriverError } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import { quote } from "../../common/text";
 import type { KeyedLock } from "../../../provider/util/locks";
+import { KeptKeys } from "./kept-keys";
 import { canBeBucket, checkAccountName } from "./names";
 import {
   type AccessMode,
@@ -22,7 +23,16 @@ import { AccountKeptError } from "./read-back";
 import { requireRecordForGrant } from "./required-record";
 import { rollBack } from "./roll-back";
 import { isRejection, kindOf, toDriverError } from "./store-error";
-import { type Tags, TAG, hasTags, lineageTag, originTag, ownerTag, requireOwner } from "./tags";
+import {
+  type RecordCheck,
+  type Tags,
+  TAG,
+  hasTags,
+  lineageTag,
+  originTag,
+  ownerTag,
+  requireOwner,
+} from "./tags";
 import type { Trust } from "./trust";
 import { accountRoleName, accountUserName, isAccountName, isDriversUserName, isRoleName } from "./user-names";
 
@@ -53,6 +63,8 @@ const TAGGING_MS = 500;
  * every user with access is known.
  */
 export class Accounts {
+  readonly #kept = new KeptKeys();
+
   constructor(
     private readonly backend: Backend,
     private readonly buckets: Buckets,
@@ -78,6 +90,41 @@ export class Accounts {
     owner?: string,
     lineage?: string,
   ): Promise<Grant> {
+    return this.#asUser(bucket, account, parameters, async (user, record) => {
+      const ensured = await this.#ensureUser(user, record, owner, lineage);
+      this.#kept.forget(user);
+      // This package's providers send an owner, and rely on a repeated grant to revoke the old key.
+      const keepsKeys = this.servesSidecar && owner === undefined;
+      return this.#issueKey(user, { ...permissionOf(bucket, parameters), ...ensured, keepsKeys });
+    });
+  }
+
+  /**
+   * Like {@link grant}, but a repeated call leaves a complete account as it is. See {@link KeptKeys}.
+   *
+   * @param check - gets the record of the account before it is changed or its key is read.
+   */
+  async grantOnce(
+    bucket: string,
+    account: string,
+    parameters: Parameters,
+    check: RecordCheck,
+  ): Promise<Grant> {
+    return this.#asUser(bucket, account, parameters, async (user, record) => {
+      const ensured = await this.#ensureUser(user, record, undefined, undefined);
+      check(ensured.record);
+      const issue = () => this.#issueKey(user, { ...permissionOf(bucket, parameters), ...ensured });
+      return this.#kept.keyOf(this.backend.users, user, ensured.isNew, issue);
+    });
+  }
+
+  /** Validates the grant of a key, and runs it under the locks of its bucket and its user. */
+  async #asUser(
+    bucket: string,
+    account: string,
+    parameters: Parameters,
+    grant: (user: string, record: Tags) => Promise<AccessKey>,
+  ): Promise<Grant> {
     checkAccountName("name", account);
     requireSupported(parameters, this.backend.unsupported);
     requireConsistentRights(parameters);
@@ -87,9 +134,7 @@ export class Accounts {
     const accountId = accountUserName(this.driver, account);
     const record = this.#record(bucket, account, parameters);
     const key = await this.#whileGrantable(bucket, () =>
-      this.lock.run(`user ${accountId}`, () =>
-        this.#grant(bucket, accountId, record, parameters, owner, lineage),
-      ),
+      this.lock.run(`user ${accountId}`, () => grant(accountId, record)),
     );
     return { accountId, key };
   }
@@ -167,9 +212,10 @@ export class Accounts {
    * for the bucket, which may include an abandoned grant of this account.
    *
    * @param account - see {@link requireOf}.
+   * @param check - gets the record under the account's lock, and throws to keep the account.
    * @throws ForeignAccountError without changing anything. Reporting success would hide that the key is still valid.
    */
-  async revoke(bucket: string, accountId: string, account?: string): Promise<void> {
+  async revoke(bucket: string, accountId: string, account?: string, check?: RecordCheck): Promise<void> {
     const { users, roles } = this.backend;
     const store = accountStore(this.backend, accountId);
     await this.buckets.inOrder(bucket, () =>
@@ -180,6 +226,8 @@ export class Accounts {
           if (isForeignUser && (await users.exists?.(accountId)) === false) return undefined;
           throw error;
         });
+        if (record !== undefined) check?.(record);
+        this.#kept.forget(accountId);
         // The permissions of a role can outlive its record.
         if (record !== undefined || store === roles) await store.remove(accountId);
       }),
@@ -236,21 +284,10 @@ export class Accounts {
     });
   }
 
-  async #grant(
-    bucket: string,
-    user: string,
-    record: Tags,
-    parameters: Parameters,
-    owner: string | undefined,
-    lineage: string | undefined,
-  ): Promise<AccessKey> {
+  async #issueKey(user: string, access: Access): Promise<AccessKey> {
     const { users } = this.backend;
-    const account = await this.#ensureUser(user, record, owner, lineage);
-    // This package's providers send an owner, and rely on a repeated grant to revoke the old key.
-    const keepsKeys = this.servesSidecar && owner === undefined;
-    const issueKey = () =>
-      users.issueKey(user, { ...permissionOf(bucket, parameters), ...account, keepsKeys });
-    if (!account.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
+    const issueKey = () => users.issueKey(user, access);
+    if (!access.isNew) return updateExisting("the account", "issue its key", toDriverError, issueKey);
     try {
       return await issueKey();
     } catch (error) {

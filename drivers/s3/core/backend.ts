@@ -32,6 +32,8 @@ export interface Backend {
   readonly product?: StoreProduct | undefined;
   /** Names every setting, so that a new one does not compile until each backend says whether its store has it. */
   readonly unsupported: Unsupported & Readonly<Record<SettingField, string | typeof SUPPORTED>>;
+  /** True if the store has no API for users, so that the driver can have no account in it. */
+  readonly hasNoUsers?: boolean;
   /** True if a bucket that the driver created may have no record. `unsupported.records` then tells why. */
   readonly recordsAreOptional?: boolean;
   /** True if the store is known to return earlier values after a write. Its records are then read several times. */
@@ -155,6 +157,10 @@ export interface UserStore {
   setRecord(user: string, record: Tags): Promise<void>;
   /** Sets the user's permissions, creates a key and revokes all earlier keys, except with `keepsKeys`. */
   issueKey(user: string, access: Access): Promise<AccessKey>;
+  /** Reads the keys of a user whose grant is complete. Returns undefined if it has no key, or is enabled and has no rights. */
+  grantedKeys(user: string): Promise<GrantedKeys | undefined>;
+  /** Revokes all keys of a user, and keeps its record where that is not part of a key. */
+  revokeKeys(user: string): Promise<void>;
   /** Replaces the permissions of a user and keeps its key. */
   setPermissions(user: string, permissions: readonly Permission[], record: Tags): Promise<void>;
   /** Compares a user with its permissions, and writes nothing. Returns undefined if it does not exist. */
@@ -173,6 +179,13 @@ export interface UserStore {
   removalStep(user: string): Promise<string>;
   /** Like {@link remove}, in fewer requests, for a user that never had access. */
   removeUnused(user: string): Promise<void>;
+}
+
+/** The keys of a complete account. */
+export interface GrantedKeys {
+  readonly ids: readonly string[];
+  /** The key of the grant, if the store returns its secret. */
+  readonly readable?: AccessKey | undefined;
 }
 
 export interface UserState {

@@ -37,6 +37,7 @@ import {
   unlessGone,
 } from "./store-error";
 import {
+  type RecordCheck,
   type Tags,
   TAG,
   hasTags,
@@ -82,14 +83,22 @@ export class Buckets {
    *
    * @param parameters - already validated.
    * @param owner - recorded if known.
+   * @param isNeeded - asked first, under the bucket's lock. If it returns false, nothing is written.
    * @throws DriverError `already-exists` if the bucket is foreign or has other parameters or another owner;
    * `out-of-range` for an unsupported region; `invalid-argument` for a rejected setting. The last two become
    * `failed-precondition` if an earlier call created the bucket.
    */
-  async create(name: string, parameters: Parameters, owner?: string): Promise<void> {
+  async create(
+    name: string,
+    parameters: Parameters,
+    owner?: string,
+    isNeeded?: () => Promise<boolean>,
+  ): Promise<void> {
     checkBucketName("name", name);
     requireSupported(parameters, this.backend.unsupported);
-    await this.#locked(name, () => this.#create(name, parameters, owner));
+    await this.#locked(name, async () => {
+      if ((await isNeeded?.()) !== false) await this.#create(name, parameters, owner);
+    });
   }
 
   /**
@@ -98,11 +107,12 @@ export class Buckets {
    * without records, deletes any bucket that is empty.
    *
    * @param owner - the `bucketOwner` in the request. Its access is revoked even if the bucket no longer exists.
+   * @param check - gets the record under the bucket's lock, and throws to keep the bucket.
    * @throws DriverError `failed-precondition`, without changing anything, if the bucket is foreign or not empty;
    * `aborted` if it is still being emptied; the job's error, such as `permission-denied` for a locked object.
    */
-  async delete(id: string, owner?: string): Promise<void> {
-    const emptying = await this.beginDelete(id, owner);
+  async delete(id: string, owner?: string, check?: RecordCheck): Promise<void> {
+    const emptying = await this.beginDelete(id, owner, check);
     await emptying?.finished();
   }
 
@@ -111,9 +121,9 @@ export class Buckets {
    *
    * @returns the job that empties and deletes the bucket, or undefined if it is already deleted.
    */
-  async beginDelete(id: string, owner?: string): Promise<Emptying | undefined> {
+  async beginDelete(id: string, owner?: string, check?: RecordCheck): Promise<Emptying | undefined> {
     if (!canBeBucket(id)) return undefined;
-    return this.inOrder(id, async () => this.emptyings.find(id) ?? (await this.#delete(id, owner)));
+    return this.inOrder(id, async () => this.emptyings.find(id) ?? (await this.#delete(id, owner, check)));
   }
 
   /**
@@ -397,7 +407,7 @@ export class Buckets {
   }
 
   /** Deletes the bucket, or starts the job that empties it first. */
-  async #delete(id: string, owner: string | undefined): Promise<Emptying | undefined> {
+  async #delete(id: string, owner: string | undefined, check?: RecordCheck): Promise<Emptying | undefined> {
     const tags = await this.backend.buckets.recordOf(id);
     if (tags === undefined) {
       if (owner) await this.backend.owners?.revoke(owner, id);
@@ -405,6 +415,7 @@ export class Buckets {
       await this.backend.intents.drop(id);
       return undefined;
     }
+    check?.(tags);
     const { records } = this.backend.unsupported;
     if (records === undefined) await requireSettled(this.backend, id, tags);
     if (records !== undefined && isUnclaimed(tags)) {

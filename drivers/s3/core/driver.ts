@@ -14,6 +14,7 @@ import { RecentWrites } from "./recent-writes";
 import { KeyedLock } from "../../../provider/util/locks";
 import { canBeBucket } from "./names";
 import { Settings } from "./settings/settings";
+import { Sidecar } from "./sidecar";
 import { type Store, connectStore } from "./store";
 import { kindOf } from "./store-error";
 import { type Tags, TAG } from "./tags";
@@ -28,6 +29,10 @@ export interface Driver {
   readonly region: string;
   /** URL of the S3 API that clients use. */
   readonly endpoint: string;
+  /** True if clients address a bucket as `endpoint/bucket`. */
+  readonly pathStyle: boolean;
+  /** The PEM certificates of the authorities of {@link endpoint}, or an empty string if none are configured for it. */
+  readonly certificates: string;
   /** URL at which clients exchange a token for credentials. */
   readonly stsEndpoint: string;
   /** See `StoreConfig.servesSidecar`. */
@@ -44,11 +49,13 @@ export interface Driver {
     | "hasContents"
     | "aliasesOf"
     | "explainAbsence"
+    | "whileExists"
   >;
   readonly accounts: Pick<
     Accounts,
     "grant" | "grantRole" | "requireGrantable" | "revoke" | "requireOf" | "setAdditionalBuckets"
   >;
+  readonly sidecar: Sidecar;
   readonly checks: AccountChecks;
   readonly settings: Pick<Settings, "capabilities" | "get" | "update">;
   reachOf(bucketId: string, options: { readonly withAccounts: boolean }): ReturnType<typeof findReach>;
@@ -97,11 +104,12 @@ export function createDriver(
       const backend = guardedBackend(await selectBackend({ driver: name, config, store, lock, recent, log }));
       const buckets = new Buckets(backend, emptyings, lock, name, region, log);
       const accounts = new Accounts(backend, buckets, lock, name, servesSidecar);
+      const checks = new StoreAccountChecks(backend, store, accounts, lock, name);
       return {
         backend,
         buckets,
         accounts,
-        checks: new StoreAccountChecks(backend, store, accounts, lock, name),
+        checks,
         settings: new Settings(backend, buckets, name),
       };
     });
@@ -109,6 +117,8 @@ export function createDriver(
       name,
       region,
       endpoint: config.clientEndpoint,
+      pathStyle: config.pathStyle,
+      certificates: clientCertificates(config),
       stsEndpoint: isAmazon ? amazonStsUrl(region) : config.clientEndpoint,
       servesSidecar,
       buckets: {
@@ -121,6 +131,7 @@ export function createDriver(
         hasContents: async (...args) => (await connect()).buckets.hasContents(...args),
         aliasesOf: async (...args) => (await connect()).buckets.aliasesOf(...args),
         explainAbsence: async (...args) => (await connect()).buckets.explainAbsence(...args),
+        whileExists: async (...args) => (await connect()).buckets.whileExists(...args),
         beginDelete: async (...args) => (await connect()).buckets.beginDelete(...args),
       },
       accounts: {
@@ -131,6 +142,7 @@ export function createDriver(
         requireOf: async (...args) => (await connect()).accounts.requireOf(...args),
         setAdditionalBuckets: async (...args) => (await connect()).accounts.setAdditionalBuckets(...args),
       },
+      sidecar: new Sidecar(name, connect),
       checks: {
         list: async (...args) => (await connect()).checks.list(...args),
         inspect: async (...args) => (await connect()).checks.inspect(...args),
@@ -195,6 +207,18 @@ export function createDriver(
   }
 
   return driverWith(config.credentials);
+}
+
+/** The configured file may also hold a private key, and its authorities need not have signed another address. */
+function clientCertificates({
+  certificateAuthorities = "",
+  clientEndpoint,
+  s3Endpoint,
+}: StoreConfig): string {
+  if (clientEndpoint !== s3Endpoint || !clientEndpoint.startsWith("https:")) return "";
+  const certificates =
+    certificateAuthorities.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? [];
+  return certificates.map((certificate) => `${certificate}\n`).join("");
 }
 
 /** The account's canonical user ID. Other stores return a constant or the administrator's name in its place. */

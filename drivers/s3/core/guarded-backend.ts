@@ -58,6 +58,8 @@ export function guardedBackend(backend: Backend): Backend {
       await requireBucket(access.bucket);
       return users.issueKey(user, access);
     },
+    grantedKeys: (user) => requireAccount(user).then(() => users.grantedKeys(user)),
+    revokeKeys: (user) => requireAccount(user).then(() => users.revokeKeys(user)),
     async setPermissions(user, permissions, record) {
       await requireAccount(user);
       for (const { bucket } of permissions) await requireBucket(bucket);
@@ -114,6 +116,7 @@ export function guardedBackend(backend: Backend): Backend {
     reach: backend.reach,
     product: backend.product,
     unsupported: backend.unsupported,
+    hasNoUsers: backend.hasNoUsers,
     recordsAreOptional: backend.recordsAreOptional,
     isEventuallyConsistent: backend.isEventuallyConsistent,
     mayInheritExpiry: backend.mayInheritExpiry,

@@ -47,14 +47,16 @@ export async function requireSettled(
     });
 }
 
-/** A map whose entries expire when the store can no longer be behind them. */
+/** A map whose entries expire, by default when the store can no longer be behind them. */
 export class RecentValues<Value> {
   /** The oldest first. */
   readonly #entries = new Map<string, { readonly since: number; readonly value: Value }>();
 
+  constructor(private readonly lifetimeMs = STALE_MS) {}
+
   get(key: string): Value | undefined {
     const entry = this.#entries.get(key);
-    return entry !== undefined && performance.now() - entry.since < STALE_MS ? entry.value : undefined;
+    return entry !== undefined && performance.now() - entry.since < this.lifetimeMs ? entry.value : undefined;
   }
 
   set(key: string, value: Value): void {

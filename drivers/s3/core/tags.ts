@@ -7,6 +7,9 @@ import { DriverError } from "../../common/driver-error";
 /** Tags of a bucket or an IAM user, by key. */
 export type Tags = Readonly<Record<string, string>>;
 
+/** Throws if a call must not change the bucket or account that has this record. */
+export type RecordCheck = (record: Tags) => void;
+
 /** A tag in the S3 and IAM APIs. */
 export interface TagEntry {
   Key: string;

@@ -114,3 +114,38 @@ export async function swapRights(
   await call("PUT", "add-canned-policy", { name: policyName }, PolicyDocument);
   await call("PUT", "set-user-or-group-policy", { policyName, userOrGroup: accessKeyId, isGroup: "false" });
 }
+
+/** Deletes the account's key. On MinIO that is the user, and on Garage the whole account. */
+export function removeKey(store: LocalStore, { accountId, accessKeyId }: Account): Promise<unknown> {
+  if (store.admin !== undefined) return garageCall(store.admin, `DeleteKey?id=${accessKeyId}`);
+  if (store.backend === "minio")
+    return adminClient(store, "minio")("DELETE", "remove-user", { accessKey: accessKeyId });
+  if (store.backend === "ceph")
+    return adminClient(store, "ceph")("DELETE", "user", {
+      key: "",
+      uid: accountId,
+      "access-key": accessKeyId,
+    });
+  return iamClient(store).deleteAccessKey({ UserName: accountId, AccessKeyId: accessKeyId });
+}
+
+/** Takes all rights from the account, and keeps its key. */
+export async function removeRights(
+  store: LocalStore,
+  { accountId, accessKeyId, bucket }: Account,
+): Promise<void> {
+  if (store.admin !== undefined) {
+    const { id: bucketId } = await garageCall<{ id: string }>(
+      store.admin,
+      `GetBucketInfo?globalAlias=${bucket}`,
+    );
+    await garageCall(store.admin, "DenyBucketKey", {
+      bucketId,
+      accessKeyId,
+      permissions: { read: true, write: true },
+    });
+  } else if (store.backend === "minio") {
+    const query = { policyName: "", userOrGroup: accessKeyId, isGroup: "false" };
+    await adminClient(store, "minio")("PUT", "set-user-or-group-policy", query);
+  } else await iamClient(store).deleteUserPolicy({ UserName: accountId, PolicyName: "cosi-access" });
+}

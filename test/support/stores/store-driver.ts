@@ -15,8 +15,8 @@ export interface StoreDriver {
   readonly client: DriverClient;
   readonly endpoint: string;
   grant(bucket: string, name: string, parameters?: Params, owner?: string): Promise<Grant>;
-  /** The secrets of the administrator and of all grants that appear in the driver's output. */
-  loggedSecrets(): string[];
+  /** The secrets of the administrator, of all grants and among `others` that appear in the driver's output. */
+  loggedSecrets(others?: readonly string[]): string[];
   /** See {@link FaultProxy.delivered}. */
   delivered(): Promise<unknown>;
   stop(): Promise<void>;
@@ -60,7 +60,8 @@ export async function startStoreDriver(
       secrets.push(key.secretAccessKey);
       return key;
     },
-    loggedSecrets: () => secrets.filter((secret) => (driver.stdout + driver.stderr).includes(secret)),
+    loggedSecrets: (others = []) =>
+      [...secrets, ...others].filter((secret) => (driver.stdout + driver.stderr).includes(secret)),
     delivered: () => Promise.all(proxies.map((proxy) => proxy.delivered())),
     async stop() {
       client.close();

@@ -1,7 +1,7 @@
 import { GetUserPolicyCommand, ListUserPoliciesCommand, PutUserPolicyCommand } from "@aws-sdk/client-iam";
 import { warnCaller } from "../../../common/calls/call-warnings";
 import { command } from "../../../common/text";
-import type { Access, AccessKey, Permission, UserState, UserStore } from "../../core/backend";
+import type { Access, AccessKey, GrantedKeys, Permission, UserState, UserStore } from "../../core/backend";
 import { requireRevoked } from "../../core/read-back";
 import type { Store } from "../../core/store";
 import { isUnroutedRequest, rejectionReason, unlessGone, unlessTaken } from "../../core/store-error";
@@ -10,7 +10,7 @@ import { plainUserName } from "../../core/user-names";
 import { type Statement, bucketArn } from "../access-policy";
 import { list, member, stringMember } from "../admin-api";
 import { inlinePolicy } from "../iam/extras";
-import { comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
+import { comparePolicy, mayAllow, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { decodeRecord, encodeRecord } from "../record-text";
 import type { CephApi } from "./api";
 import { keyIdsIn, userExtras } from "./extras";
@@ -63,6 +63,26 @@ export class CephUsers implements UserStore {
     // Changing a user's keys erases its policies, so the policy comes last.
     await this.#putPolicy(uid, cephPolicy([access], []));
     return key;
+  }
+
+  async grantedKeys(user: string): Promise<GrantedKeys | undefined> {
+    const uid = await this.#uid(user);
+    const info = await this.api.call("GET", "user", { uid });
+    const readable = existingKey(info, uid);
+    if (readable === undefined) return undefined;
+    // Ceph 16 erases the policy of a user that is suspended.
+    const isGranted =
+      Boolean(member(info, "suspended")) ||
+      hasInactiveKey(info) ||
+      mayAllow(...(await this.policiesOf(uid)).values());
+    const ids = keyIdsIn(info, uid);
+    // Ceph lists keys by ID, so nothing shows which of several is the granted one.
+    return isGranted ? { ids, readable: ids.length === 1 ? readable : undefined } : undefined;
+  }
+
+  async revokeKeys(user: string): Promise<void> {
+    const uid = await this.#uid(user);
+    await this.#deleteKeys(uid, await this.api.call("GET", "user", { uid }));
   }
 
   async setPermissions(user: string, permissions: readonly Permission[]): Promise<void> {
@@ -124,11 +144,14 @@ export class CephUsers implements UserStore {
 
   /** @param info - absent for a user that has no keys yet. */
   async #replaceKeys(uid: string, info: unknown): Promise<AccessKey> {
-    for (const key of info === undefined ? [] : list(member(info, "keys"))) {
-      await this.api.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
-    }
+    if (info !== undefined) await this.#deleteKeys(uid, info);
     const [key] = list(await this.api.call("PUT", "user", { key: "", uid, "generate-key": "true" }));
     return toAccessKey(key);
+  }
+
+  async #deleteKeys(uid: string, info: unknown): Promise<void> {
+    for (const key of list(member(info, "keys")))
+      await this.api.call("DELETE", "user", { key: "", uid, "access-key": stringMember(key, "access_key") });
   }
 
   /** The documents of a user's policies, by name. */
@@ -204,6 +227,10 @@ function existingKey(info: unknown, uid: string): AccessKey | undefined {
   return list(member(info, "keys"))
     .map(toAccessKey)
     .find(({ id }) => id === own);
+}
+
+function hasInactiveKey(info: unknown): boolean {
+  return list(member(info, "keys")).some((key) => member(key, "active") === false);
 }
 
 /** The user still owns the objects that it wrote to a bucket that is no longer listed. */

@@ -10,7 +10,7 @@ import { TAG } from "../../core/tags";
 import { accountUserName } from "../../core/user-names";
 import { list, member, stringMember } from "../admin-api";
 import { type GarageApi, type GarageKey, createdAt, toAccessKey } from "./api";
-import { compareRights, createsBuckets, excessOf, rightsOf } from "./rights";
+import { compareRights, createsBuckets, excessOf, heldBuckets, rightsOf } from "./rights";
 
 /**
  * An account is a key labelled with the user name. Nothing is stored until the key is issued. A failed call can leave
@@ -34,6 +34,7 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
     const isDeleted = ({ id }: GarageKey) => keys.some((key) => key.id === id);
     if (keys.length > 0) await requireRevoked(user, async () => (await keysOf(user)).some(isDeleted));
   };
+  const remove = async (user: string) => revoke(user, await ownKeys(user, "keysOnAnyNode"));
   return {
     recordOf: async (user) => (await mainKey(user))?.record,
     create: () => Promise.resolve(true),
@@ -53,6 +54,18 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
       await api.deleteKeys(earlier);
       return key;
     },
+    async grantedKeys(user) {
+      const granted: GarageKey[] = [];
+      for (const key of await ownKeys(user)) if (isGranted(await api.keyInfo(key.id))) granted.push(key);
+      const current = await currentKey(api, granted);
+      return (
+        current && {
+          ids: granted.map(({ id }) => id),
+          readable: toAccessKey(await api.keyInfo(current.id, true)),
+        }
+      );
+    },
+    revokeKeys: remove,
     async setPermissions(user, permissions) {
       // Two of the names may be aliases of one bucket.
       const wanted = new Map<string, string[]>();
@@ -93,7 +106,7 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
       }
     },
     resetKey: async (user) => resetKey(api, await ownKeys(user)),
-    remove: async (user) => revoke(user, await ownKeys(user, "keysOnAnyNode")),
+    remove,
     removeUnused: async (user) => api.deleteKeys(await ownKeys(user)),
     hasKey: async (user, keyId) => (await keysOf(user)).some(({ id }) => id === keyId),
     removeUnrecorded: async (user, keyId) =>
@@ -112,6 +125,11 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
 function isOfOtherAccount({ record }: GarageKey, user: string): boolean {
   const driver = record[TAG.driver];
   return driver !== undefined && accountUserName(driver, record[TAG.account] ?? "") !== user;
+}
+
+/** An interrupted grant leaves a key without rights, but never an expired one. */
+function isGranted(info: unknown): boolean {
+  return member(info, "expired") === true || heldBuckets(info).some(({ rights }) => rights.length > 0);
 }
 
 function secondKey({ id }: GarageKey): Extra {

@@ -17,7 +17,15 @@ import { DriverError } from "../../../common/driver-error";
 import { command } from "../../../common/text";
 import { isAmazonIam } from "../../aws-partition";
 import type { StoreConfig } from "../../config";
-import type { Access, AccessKey, ExtraSearch, Permission, UserState, UserStore } from "../../core/backend";
+import type {
+  Access,
+  AccessKey,
+  ExtraSearch,
+  GrantedKeys,
+  Permission,
+  UserState,
+  UserStore,
+} from "../../core/backend";
 import type { RecentWrites } from "../../core/recent-writes";
 import { rollBack } from "../../core/roll-back";
 import type { Store } from "../../core/store";
@@ -32,7 +40,7 @@ import {
 } from "../../core/store-error";
 import { type Tags, fromTagEntries, toTagEntries } from "../../core/tags";
 import { policyDocument, recordStatement } from "../access-policy";
-import { comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
+import { comparePolicy, mayAllow, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { decodeRecord } from "../record-text";
 import {
   attachedPolicies,
@@ -111,8 +119,16 @@ export class IamUsers implements UserStore {
     await this.setPermissions(user, [permission], record, isNew);
     if (keepsKeys) return this.#createKey(user);
     if (!isNew) return this.resetKey(user);
-    await this.#revokeKeys(user);
+    await this.revokeKeys(user);
     return this.#createKey(user);
+  }
+
+  async grantedKeys(user: string): Promise<GrantedKeys | undefined> {
+    const keys = await this.#forExistingUser(user, () => this.#keys(user));
+    if (keys.length === 0) return undefined;
+    const isGranted =
+      keys.some(({ Status }) => Status === "Inactive") || mayAllow(await this.policyOf(user, POLICY_NAME));
+    return isGranted ? { ids: keys.flatMap(({ AccessKeyId: id }) => id ?? []) } : undefined;
   }
 
   async #requireRoomForKey(user: string): Promise<void> {
@@ -213,10 +229,10 @@ export class IamUsers implements UserStore {
   }
 
   async resetKey(user: string): Promise<AccessKey> {
-    await this.#revokeKeys(user);
+    await this.revokeKeys(user);
     const key = await this.#createKey(user);
     // A key whose response was lost may not have been listed yet.
-    await this.#revokeKeys(user, key.id);
+    await this.revokeKeys(user, key.id);
     return key;
   }
 
@@ -281,7 +297,7 @@ export class IamUsers implements UserStore {
    *
    * @throws DriverError `unavailable` if the user does not become visible in time.
    */
-  async #revokeKeys(user: string, kept?: string): Promise<void> {
+  async revokeKeys(user: string, kept?: string): Promise<void> {
     const ids = await this.#forExistingUser(user, () => this.#keyIds(user));
     await this.#deleteKeys(
       user,

@@ -9,6 +9,7 @@ import {
   type Access,
   type AccessKey,
   type Backend,
+  type GrantedKeys,
   type Permission,
   type UserState,
   type UserStore,
@@ -22,7 +23,14 @@ import { plainUserName } from "../../core/user-names";
 import { ATTRIBUTE_ACTIONS, policyDocument, recordStatement } from "../access-policy";
 import { member } from "../admin-api";
 import type { BackendContext } from "../context";
-import { allowsMore, comparePolicy, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
+import {
+  allowsMore,
+  comparePolicy,
+  mayAllow,
+  narrowedPolicy,
+  statementsIn,
+  unreadable,
+} from "../policy-comparison";
 import { FOREIGN, decodeRecord } from "../record-text";
 import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
@@ -197,6 +205,14 @@ class MinioUsers implements UserStore {
     return { id: name, secret };
   }
 
+  async grantedKeys(user: string): Promise<GrantedKeys | undefined> {
+    const info = await this.#infoOf(user);
+    if (info === undefined) return undefined;
+    const isGranted =
+      member(info, "status") === "disabled" || mayAllow(...(await this.#attachedTo(info)).values());
+    return isGranted ? { ids: [plainUserName(user)] } : undefined;
+  }
+
   async inspect(user: string, permissions: readonly Permission[]): Promise<UserState | undefined> {
     const info = await this.#infoOf(user);
     if (info === undefined) return undefined;
@@ -259,11 +275,11 @@ class MinioUsers implements UserStore {
 
   /** The record stays as long as the user does, so that a retry still finds the account to be the driver's. */
   async remove(user: string): Promise<void> {
-    await this.#deleteUser(user);
+    await this.revokeKeys(user);
     await this.removeUnused(user);
   }
 
-  async #deleteUser(user: string): Promise<void> {
+  async revokeKeys(user: string): Promise<void> {
     await unlessGone(this.api.call("DELETE", "remove-user", { accessKey: plainUserName(user) }));
     await requireRevoked(user, async () => {
       const info = await this.#infoOf(user);
@@ -281,7 +297,7 @@ class MinioUsers implements UserStore {
 
   async removeUnrecorded(user: string): Promise<void> {
     const name = plainUserName(user);
-    await this.#deleteUser(user);
+    await this.revokeKeys(user);
     if (!this.#spare.has(user)) return;
     warnCaller(
       `The key is revoked. Its policy was overwritten in the store, and is retained because other users may have ` +

@@ -48,6 +48,7 @@ export function plainBackend(context: BackendContext): Backend {
     buckets,
     intents: buckets.intents,
     users: noUsers,
+    hasNoUsers: true,
     listing: {
       buckets: () =>
         listS3Buckets(s3, { omitsPageSize: hosted.omitsPageSize, region: isAmazon ? region : undefined }),
@@ -88,6 +89,8 @@ const noUsers: UserStore = {
   create: rejectAccount,
   setRecord: rejectAccount,
   issueKey: rejectAccount,
+  grantedKeys: rejectAccount,
+  revokeKeys: rejectAccount,
   setPermissions: rejectAccount,
   inspect: rejectAccount,
   narrow: rejectAccount,

@@ -13,6 +13,7 @@ import type { AccessKey } from "../../core/backend";
 import { checkContext, checkParameters, ownerIn } from "../../core/parameters";
 import { kindOf, asKind } from "../../core/store-error";
 import { subjectOf, withoutServiceAccount } from "../../core/trust";
+import { roleEntries } from "../role-entries";
 import { quote } from "../../../common/text";
 import type { Calls } from "../../../common/calls/calls";
 import { checkAuthenticationType, checkMapSize, checkRequired } from "../../../common/calls/fields";
@@ -113,12 +114,9 @@ function s3Info({ region }: Driver): DriverCreateBucketResponse["bucketInfo"] {
   return { type: { $case: "s3", value: { region, signatureVersion: S3SignatureVersion.S3V4 } } };
 }
 
-function roleCredentials(
-  { endpoint, region, stsEndpoint }: Driver,
-  { role, audience }: RoleGrant,
-): CredentialDetails {
-  const secrets = { roleArn: role.arn, roleId: role.id, stsEndpoint, audience, endpoint, region };
-  return { secrets: new Map(Object.entries(secrets)) };
+function roleCredentials(driver: Driver, grant: RoleGrant): CredentialDetails {
+  const { endpoint, region } = driver;
+  return { secrets: new Map(Object.entries({ ...roleEntries(driver, grant), endpoint, region })) };
 }
 
 function s3Credentials({ endpoint, region }: Driver, key: AccessKey): CredentialDetails {
