@@ -52,7 +52,8 @@ export function lostProtection(subject: string, before: PlannedState, { inputs }
   // After a failed update, the state has the new value, and the record may have either.
   const isApplied = ![stored["__pendingParameters"]].flat().includes("onDelete");
   const drops = dropsTables(inputs);
-  const isAdopted = readable(inputs["existingDeploymentId"]) !== undefined;
+  const isAdopted =
+    readable(inputs["existingDeploymentId"]) !== undefined && (inputs["takeOwnershipFrom"] ?? null) === null;
   if (drops === false || isAdopted || (isApplied && dropsTables(stored) === true)) return [];
   const input =
     (inputs["dropOnDelete"] ?? stored["dropOnDelete"] ?? null) === null

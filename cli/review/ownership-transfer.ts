@@ -4,10 +4,10 @@ import { policyOf } from "./data";
 import { mayBeDeleted, plannedOutcome } from "./deletion";
 import type { Finding } from "./finding";
 import type { PlannedStep } from "./preview";
-import { dataId, isData, subjectOf } from "./resources";
+import { dataId, isData, nounOf, subjectOf } from "./resources";
 import { knownProperties, readable } from "./values";
 
-/** Reports the existing buckets that the stack takes ownership of, because it can then delete them. */
+/** Reports the existing buckets and databases that the stack takes ownership of, because it can then delete them. */
 export function transferFindings(steps: readonly PlannedStep[]): Finding[] {
   return steps.filter(isData).flatMap((step): Finding[] => {
     const { op, before, after } = step;
@@ -26,7 +26,7 @@ export function transferFindings(steps: readonly PlannedStep[]): Finding[] {
         ...subjectOf(step, after),
         object,
         ...policyOf(outcome),
-        what: `this stack takes ownership of bucket ${object}${previous}${deletion}`,
+        what: `this stack takes ownership of ${nounOf(step)} ${object}${previous}${deletion}`,
         why: "takeOwnershipFrom is set",
       },
     ];

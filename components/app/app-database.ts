@@ -49,11 +49,20 @@ export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
    */
   protectData?: pulumi.Input<boolean>;
   /**
-   * Adopts an existing database. It is never deleted. The bundled driver adopts only databases that it created.
+   * Adopts an existing database. Without `takeOwnershipFrom`, it is never deleted. The bundled driver adopts only
+   * databases that it created.
    *
    * @default the driver creates a database
    */
   existingDeploymentId?: pulumi.Input<string>;
+  /**
+   * With `existingDeploymentId`: makes this stack the owner of a database that `deployment-driver-postgres` created, so
+   * that its policy can be `Delete`. The value is the current owner, as `pulumi-cosi inventory` shows it. That owner's
+   * `dropOnDelete` and `ownsDatabase` are turned off.
+   *
+   * @default the database keeps its owner
+   */
+  takeOwnershipFrom?: pulumi.Input<string>;
   /**
    * Driver-specific parameters of the database. A change replaces it with an empty one, except for `extensions`,
    * `connectionLimit`, `onDelete` and `ownsDatabase` of the bundled driver.
@@ -180,7 +189,7 @@ export class AppDatabase extends AppLogin {
         __secretTarget,
         ...(databaseName === undefined ? {} : { name: direct(databaseName) }),
         ...(existingDeploymentId === undefined ? {} : { existingDeploymentId: direct(existingDeploymentId) }),
-        ...select(given, [...inPlace, "parameters"]),
+        ...select(given, [...inPlace, "parameters", "takeOwnershipFrom"]),
       },
       { parent: this, ...ignoreChangesFor(scope, sameNames(...inPlace)) },
     );

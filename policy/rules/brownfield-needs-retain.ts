@@ -4,7 +4,7 @@ import { describe } from "../resources/inspected-resource";
 import { isGiven, textAt } from "../resources/properties";
 import { resourcePolicy } from "../rule";
 
-/** Requires `Retain` for existing buckets and deployments, and rejects taking a bucket from another owner. */
+/** Requires `Retain` for existing buckets and deployments, and rejects taking one from another owner. */
 export const brownfieldNeedsRetain = resourcePolicy<object>({
   name: "cosi-brownfield-needs-retain",
   description: "Existing buckets and deployments must be retained.",
@@ -30,7 +30,7 @@ export const brownfieldNeedsRetain = resourcePolicy<object>({
       return deletions;
     return [
       ...deletions,
-      `${describe(resource)}: takeOwnershipFrom takes ${existing} from another owner. Use existingBucketId alone, or add the resource to the rule's except list.`,
+      `${describe(resource)}: takeOwnershipFrom takes ${existing} from another owner. Use ${path} alone, or add the resource to the rule's except list.`,
     ];
   },
 });

@@ -6,7 +6,7 @@ import { sha256 } from "../util/values";
  */
 export const ownerMetadata = "pulumi-cosi-owner";
 
-/** The value of `takeOwnershipFrom` for a bucket that has no other owner. */
+/** The value of `takeOwnershipFrom` for a bucket or database that has no other owner. */
 export const noOwner = "none";
 
 /**

@@ -158,7 +158,7 @@ export function duplicateNameProblem(
           of: kind,
         })
       : [
-          "Only one resource can own a bucket.",
+          `Only one resource can own a ${kind}.`,
           step('To share it, remove takeOwnershipFrom, and use deletionPolicy "Retain".', {
             do: "remove",
             input: "takeOwnershipFrom",

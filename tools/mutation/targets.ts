@@ -43,6 +43,8 @@ export const targets: readonly Target[] = [
   decision("provider/resources/missing-record/decision.ts"),
   guard("provider/lifecycle/lost-filters.ts"),
   decision("drivers/common/calls/resumption.ts"),
+  decision("drivers/common/calls/transfer.ts"),
+  decision("drivers/postgres/core/transfer.ts"),
   { ...guard("provider/contracts/resumption.ts"), tests: ["test/drivers/common/calls/resumption.test.ts"] },
   guard("provider/pulumi/left-data.ts"),
   { ...guard("provider/pulumi/move-error.ts"), tests: [ownTest("provider/pulumi/left-data.ts")] },

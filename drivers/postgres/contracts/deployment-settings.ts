@@ -3,6 +3,7 @@ import {
   DeploymentSettingsServiceService,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import { mutableParameters } from "../../../provider/contracts/extension/database-settings";
+import { ownerMetadata } from "../../../provider/contracts/metadata";
 import type { Calls } from "../../common/calls/calls";
 import { checkMapSize, checkRequired } from "../../common/calls/fields";
 import { DriverError } from "../../common/driver-error";
@@ -13,7 +14,7 @@ import type { Deployments } from "../core/deployments";
 
 /** The service `pulumicosi.extension.v1.DeploymentSettingsService`. */
 export function deploymentSettingsService(
-  deployments: Pick<Deployments, "readSettings" | "updateSettings">,
+  deployments: Pick<Deployments, "readSettings" | "updateSettings" | "transfer">,
   calls: Calls,
 ): Service {
   const implementation: DeploymentSettingsServiceServer = {
@@ -38,6 +39,18 @@ export function deploymentSettingsService(
         checkMapSize("parameters", wanted);
         checkDeploymentParameters("parameters", wanted);
         await deployments.updateSettings(deploymentId, wanted, keys);
+        return {};
+      },
+    }),
+
+    takeDeploymentOwnership: calls.unary({
+      rpc: "TakeDeploymentOwnership",
+      attempt: ({ deploymentId }) => `transfer database ${quote(deploymentId)}`,
+      subject: ({ deploymentId }) => ({ deployment: quote(deploymentId) }),
+      handle: async ({ deploymentId, previousOwner }, owner = "") => {
+        checkRequired("deployment_id", deploymentId);
+        checkRequired(`the metadata ${ownerMetadata}`, owner);
+        await deployments.transfer(deploymentId, { owner, previousOwner });
         return {};
       },
     }),

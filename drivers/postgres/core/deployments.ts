@@ -9,6 +9,7 @@ import {
 import { currentOrigin } from "../../common/calls/origin";
 import { OwnerGuard } from "../../common/calls/owner-guard";
 import { isResumed } from "../../common/calls/resumption";
+import type { Transfer } from "../../common/calls/transfer";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
@@ -49,6 +50,7 @@ import { kindOf, reasonOf, sqlStateOf, toDriverError } from "./server-error";
 import { type Session, textIn } from "./session";
 import { permittedKeys, setConnectionLimit, type Settings } from "./settings";
 import { identifier, identifiers, literal, sql } from "./sql";
+import { transferredRecord } from "./transfer";
 
 export type DeploymentStatus =
   | { readonly state: "ready" | "pending" }
@@ -146,6 +148,15 @@ export class Deployments {
       const named = { ...role.record, resource: resource ?? role.record.resource };
       await writeDeploymentRecord(session, withPolicy(named, policy));
       return true;
+    });
+  }
+
+  /** Makes the caller the owner of a deployment that this driver created. Idempotent. */
+  async transfer(id: string, transfer: Transfer): Promise<void> {
+    await changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
+      const record = await this.requireReady(session, id);
+      const transferred = await transferredRecord(record, transfer, () => this.hasContents(id));
+      await writeDeploymentRecord(session, transferred);
     });
   }
 

@@ -4,6 +4,7 @@ import type { Backend } from "./backend";
 import { originClause } from "../../common/calls/origin";
 import { OwnerGuard, UnrecordedBucketError } from "../../common/calls/owner-guard";
 import { isResumed } from "../../common/calls/resumption";
+import { isInherited } from "../../common/calls/transfer";
 import { DriverError, type ErrorKind, type DriverErrorOptions } from "../../common/driver-error";
 import { updateExisting } from "../../common/update-existing";
 import type { Log } from "../../common/log";
@@ -135,8 +136,9 @@ export class Buckets {
     const { backend, driver } = this;
     await this.whileExists(id, async (record) => {
       await requireSettled(backend, id, record);
-      const transferred = transferredRecord(record, { driver, owner, previousOwner });
-      const isForeign = record[TAG.owner] !== owner || TAG.policy in record;
+      const transfer = { driver, owner, previousOwner };
+      const transferred = transferredRecord(record, transfer);
+      const isForeign = isInherited(resumableRecord(record), transfer);
       await backend.buckets.adopt(id, await this.#withCallersPolicy(id, transferred, isForeign));
       if ((await backend.buckets.recordOf(id))?.[TAG.owner] === owner) return;
       throw new DriverError("unavailable", "the store does not return the new owner yet", {
@@ -509,10 +511,10 @@ export class Buckets {
     );
   }
 
-  /** @param isInherited - an earlier resource has retained the bucket, or another owner had it. */
-  async #withCallersPolicy(name: string, record: Tags, isInherited: boolean): Promise<Tags> {
+  /** @param isForeign - an earlier resource has retained the bucket, or another owner had it. */
+  async #withCallersPolicy(name: string, record: Tags, isForeign: boolean): Promise<Tags> {
     // If the bucket cannot be listed, it may have objects.
-    const hasData = async () => isInherited && (await this.hasContents(name).catch(() => true));
+    const hasData = async () => isForeign && (await this.hasContents(name).catch(() => true));
     return withPolicy(record, await OwnerGuard.current().policyOfExisting(record[TAG.policy], hasData));
   }
 

@@ -14,6 +14,7 @@ import {
   type RepairAccountRequest,
   type RevokeUnrecordedAccountRequest,
   type TakeBucketOwnershipRequest,
+  type TakeDeploymentOwnershipRequest,
   type UpdateBucketAccessRequest,
   type UpdateBucketSettingsRequest,
   type UpdateDeploymentSettingsRequest,
@@ -39,6 +40,8 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     updateDeploymentSettings: (request: UpdateDeploymentSettingsRequest) =>
       call(deploymentService.updateDeploymentSettings, request),
     takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
+    takeDeploymentOwnership: (request: TakeDeploymentOwnershipRequest) =>
+      call(deploymentService.takeDeploymentOwnership, request),
     listBucketAliases: (request: ListBucketAliasesRequest) => call(service.listBucketAliases, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),

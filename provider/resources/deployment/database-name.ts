@@ -23,7 +23,8 @@ export function checkDatabaseName(failures: CheckFailures, news: BucketInputs): 
 export function rejectRenamedDatabase(olds: BucketOutputs, news: BucketInputs): void {
   const { name, parent, existingBucketId, driver } = news;
   const isRenamed = name !== olds.name && !isUnknown(name) && existingBucketId === undefined;
-  const hasDatabase = olds.bucketId !== null && isOwned(olds) && !isOtherDriver(olds.driver, driver);
+  const isCreated = isOwned(olds) && olds.existingBucketId === undefined;
+  const hasDatabase = olds.bucketId !== null && isCreated && !isOtherDriver(olds.driver, driver);
   if (!isAppDatabaseUrn(parent) || !isRenamed || !hasDatabase) return;
   throw new CosiError(
     "DataProtected",

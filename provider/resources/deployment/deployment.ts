@@ -60,11 +60,20 @@ export interface DeploymentArgs extends DatabaseSettings {
    */
   deletionPolicy?: pulumi.Input<DeletionPolicy>;
   /**
-   * Adopts an existing (brownfield) deployment. It is never deleted, so the policy must be `Retain`.
+   * Adopts an existing (brownfield) deployment. Without `takeOwnershipFrom`, it is never deleted, so the policy must
+   * be `Retain`.
    *
    * @default the driver creates a deployment
    */
   existingDeploymentId?: pulumi.Input<string>;
+  /**
+   * With `existingDeploymentId`: makes this stack the owner of a database that `deployment-driver-postgres` created, so
+   * that its policy can be `Delete`. The value is the current owner, as `pulumi-cosi inventory` shows it. That owner's
+   * `dropOnDelete` and `ownsDatabase` are turned off.
+   *
+   * @default the database keeps its owner
+   */
+  takeOwnershipFrom?: pulumi.Input<string>;
   /**
    * Uses the name as the deployment's id, with a warning, if the driver returns an empty id or ALREADY_EXISTS. With
    * an explicit `name`, an existing deployment may belong to someone else. It is then adopted, requires `Retain` and

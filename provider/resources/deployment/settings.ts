@@ -20,6 +20,7 @@ import { errorText } from "../../util/error-text";
 import { CosiError, revert, stepsOf } from "../../util/errors";
 import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
+import { isTransfer } from "../bucket/checking/bucket-guard";
 import { missingBucket } from "../bucket/checking/missing-bucket";
 import { isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../bucket/state";
 import { withStackOwners } from "../bucket/settings/stack-owners";
@@ -71,8 +72,11 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
       });
   }
   const [before, wanted] = [effectiveParameters(olds ?? inputs), effectiveParameters(inputs)];
+  // A transfer resets `onDelete`. The former owner's `ownsDatabase` must not give this program's logins more rights.
+  const takesOver = isTransfer(olds, inputs);
   const changed = mutableParameters.filter(
     (key) =>
+      (takesOver && (key in wanted || key === "ownsDatabase")) ||
       before[key] !== wanted[key] ||
       olds?.__pendingParameters?.includes(key) === true ||
       (declared.includes(key) && !declaredKeys(olds ?? {}).includes(key)),
@@ -81,7 +85,7 @@ export async function applySettingsAfter<Result extends { outs?: BucketOutputs }
     throw withProperties(error, (outputs) => withPending(outputs, changed));
   });
   const { outs } = result;
-  if (!outs?.bucketId || (olds === undefined && isOwned(outs))) return result;
+  if (!outs?.bucketId || (olds === undefined && isOwned(outs) && !takesOver)) return result;
   if (inputs.dropOnDelete === true && !isOwned(outs))
     ctx.log.warn(
       "deployment",

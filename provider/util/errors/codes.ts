@@ -69,7 +69,7 @@ interface DriverCodes {
   WrongStore: never;
   /** A warning: a key was not revoked or data was not deleted, because `PULUMI_COSI_STORE_GONE` confirms that [the store is gone](recovery.md#the-store-is-gone). If it returns, delete them there. */
   StoreGone: never;
-  /** The bucket, database or account was deleted in the store, and another stack has created one with its name, or `takeOwnershipFrom` has transferred the bucket. It is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name, or adopt it if it has your data. */
+  /** The bucket, database or account was deleted in the store, and another stack has created one with its name, or `takeOwnershipFrom` has transferred it. It is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name, or adopt it if it has your data. */
   OtherOwner: never;
   /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. Delete it in the store. If the stack still has its Driver, you can instead apply the resource again with `Delete` and `protectData: false`, then remove it. */
   RetainedAtStore: never;
@@ -111,7 +111,7 @@ interface BucketCodes {
   AdoptedBucket: never;
   /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. */
   BucketNotFound: never;
-  /** `takeOwnershipFrom` does not name the bucket's owner, or the driver cannot transfer buckets. Nothing was changed. Name the owner that the message gives, or remove the input. */
+  /** `takeOwnershipFrom` does not name the owner of the bucket or database, or the driver cannot transfer it. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
   /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. With a vendor's driver, [a key cannot simply be removed](object-bucket-claims.md#quotas-and-other-settings). */
   ImmutableParameters: never;

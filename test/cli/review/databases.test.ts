@@ -8,6 +8,8 @@ describe("the review of a database", () => {
   const lowered = ["protection-lowered"];
   const wider = ["access-widening"];
   const owning = { ownsDatabase: true };
+  const adopted = { existingDeploymentId: "orders-1" };
+  const taken = { ...adopted, takeOwnershipFrom: "00d8f32a" };
   const updates: readonly (readonly [title: string, previous: object, next: object, categories: string[]])[] =
     [
       ["an extension and a limit", {}, { extensions: ["vector"], connectionLimit: 5 }, []],
@@ -18,6 +20,9 @@ describe("the review of a database", () => {
       ["the retry of a failed update", { ...dropping, __pendingParameters: ["onDelete"] }, dropping, lowered],
       ["a change from the parameter to the input", dropping, { dropOnDelete: true }, []],
       ["an overridden parameter", {}, { ...dropping, dropOnDelete: false }, []],
+      ["dropOnDelete of an adopted database", adopted, { ...adopted, dropOnDelete: true }, []],
+      ["a takeover", adopted, taken, lowered],
+      ["dropOnDelete after a takeover", taken, { ...taken, dropOnDelete: true }, lowered],
       ["ownsDatabase", {}, owning, wider],
       ["an unknown ownsDatabase", {}, { ownsDatabase: unknownText }, wider],
       ["the parameter ownsDatabase", {}, { parameters: { ownsDatabase: "true" } }, wider],

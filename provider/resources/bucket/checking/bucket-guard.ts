@@ -148,7 +148,8 @@ function recordTerms(olds: BucketOutputs | undefined, news: BucketInputs | undef
   };
 }
 
-function isTransfer(olds: BucketOutputs | undefined, news: BucketInputs | undefined): boolean {
+/** True if the create or update applies `takeOwnershipFrom`. */
+export function isTransfer(olds: BucketOutputs | undefined, news: BucketInputs | undefined): boolean {
   return news?.takeOwnershipFrom !== undefined && news.takeOwnershipFrom !== olds?.takeOwnershipFrom;
 }
 

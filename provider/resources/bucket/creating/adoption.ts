@@ -2,7 +2,7 @@ import { status } from "@grpc/grpc-js";
 import { extensionClient } from "../../../contracts/extension/client";
 import { copyDatabaseAdvice } from "../../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../../contracts/metadata";
-import { knownContract } from "../../../contracts/registry";
+import { contractTerms, knownContract, propertyName } from "../../../contracts/registry";
 import { causeIn } from "../../../driver/call/cause";
 import type { DriverCallError } from "../../../driver/call/driver-call-error";
 import { hasCode } from "../../../driver/call/outcome";
@@ -16,6 +16,7 @@ import { servesExtension } from "../../driver/capabilities";
 import { connect } from "../../driver/driver-reference";
 import { modelNamed } from "../../model-registry";
 import { explanationOf } from "../checking/missing-bucket";
+import { dataNoun } from "../checking/store-name";
 import type { BucketInputs, CheckedInputs } from "../state";
 import { targetOf } from "../target";
 
@@ -27,11 +28,13 @@ const lookupLimitSeconds = 20;
 
 export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInputs): void {
   if (inputs.takeOwnershipFrom === undefined) return;
-  const { contract } = inputs.driver;
+  const { driver } = inputs;
+  const { contract } = driver;
+  const noun = dataNoun(driver);
   if (inputs.existingBucketId === undefined) {
     failures.add(
       "takeOwnershipFrom",
-      "requires existingBucketId. Name the bucket there, or remove takeOwnershipFrom.",
+      `requires ${propertyName(driver, "existingBucketId")}. Name the ${noun} there, or remove takeOwnershipFrom.`,
     );
   } else if (knownContract(contract)?.grantsAtCreate === true) {
     failures.add("takeOwnershipFrom", `is not supported by the contract ${contract}. Remove it.`);
@@ -39,7 +42,7 @@ export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInp
   failures.validate("takeOwnershipFrom", inputs.takeOwnershipFrom, (owner) =>
     /^[\w.-]{1,64}$/.test(owner)
       ? undefined
-      : `must be "${noOwner}" or the owner that pulumi-cosi inventory shows for the bucket.`,
+      : `must be "${noOwner}" or the owner that pulumi-cosi inventory shows for the ${noun}.`,
   );
 }
 
@@ -66,12 +69,7 @@ export async function requireExisting(
       : client.getBucketSettings({ bucketId, fields: [] }));
   } catch (error) {
     if (hasCode(error, status.UNIMPLEMENTED)) return;
-    if (isDatabase && isForeignDatabase(error)) {
-      const text =
-        `Database ${bucketId} cannot be adopted, because it was not created by this driver. Remove ` +
-        `existingDeploymentId, and ${copyDatabaseAdvice}.`;
-      throw new CosiError("AdoptionFailed", text, { cause: error });
-    }
+    if (isDatabase && isForeignDatabase(error)) throw foreignDatabase(inputs, bucketId, error);
     if (!hasCode(error, status.NOT_FOUND)) {
       // A failed lookup does not prove that the bucket is missing: the driver may lack the right to read its tags.
       ctx.log.warn(
@@ -87,7 +85,7 @@ export async function requireExisting(
 }
 
 /**
- * Records this stack as the bucket's owner in the store. The state gets `takeOwnershipFrom` only after this has
+ * Records this stack as the owner of the bucket or database in the store. The state gets `takeOwnershipFrom` only after this has
  * succeeded.
  */
 export async function takeOwnership(
@@ -98,16 +96,21 @@ export async function takeOwnership(
 ): Promise<void> {
   const { driver } = inputs;
   const target = { ...targetOf(ctx, inputs, bucketId), owner: ownerOf(driver) };
-  const request = { bucketId, previousOwner: from === noOwner ? "" : from };
+  const previousOwner = from === noOwner ? "" : from;
+  const [isBucket, noun] = [contractTerms(driver).object === "bucket", dataNoun(driver)];
   const rejected = (reason: string, cause: unknown) =>
     new CosiError("OwnershipNotTaken", `Driver ${driver.driverName} ${reason}`, { cause });
   try {
-    await extensionClient(connect(ctx, driver), target).takeBucketOwnership(request);
+    const client = extensionClient(connect(ctx, driver), target);
+    await (isBucket
+      ? client.takeBucketOwnership({ bucketId, previousOwner })
+      : client.takeDeploymentOwnership({ deploymentId: bucketId, previousOwner }));
   } catch (error) {
     if (hasCode(error, status.NOT_FOUND)) throw notFound(inputs, bucketId, error);
+    if (!isBucket && isForeignDatabase(error)) throw foreignDatabase(inputs, bucketId, error);
     if (hasCode(error, status.UNIMPLEMENTED)) {
       throw rejected(
-        `cannot transfer bucket ${bucketId}. Remove takeOwnershipFrom, and use deletionPolicy "Retain".`,
+        `cannot transfer ${noun} ${bucketId}. Remove takeOwnershipFrom, and use deletionPolicy "Retain".`,
         error,
       );
     }
@@ -117,7 +120,7 @@ export async function takeOwnership(
       [
         `${causeIn(error.details)}, but takeOwnershipFrom is ${JSON.stringify(from)}. Nothing was changed.`,
         step(
-          "To take the bucket, set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.",
+          `To take the ${noun}, set takeOwnershipFrom to its owner. That owner can then no longer change or delete it.`,
           { do: "set", input: "takeOwnershipFrom" },
         ),
       ],
@@ -131,12 +134,16 @@ function isForeignDatabase(error: unknown): boolean {
   return hasCode(error, status.FAILED_PRECONDITION) && error.details.report?.reason === "Foreign";
 }
 
-function notFound(
-  { driver, objects, parent }: CheckedInputs,
-  bucketId: string,
-  cause: DriverCallError,
-): CosiError {
-  if (isAppDatabaseUrn(parent)) {
+function foreignDatabase({ takeOwnershipFrom }: CheckedInputs, id: string, cause: unknown): CosiError {
+  const inputs = `existingDeploymentId${takeOwnershipFrom === undefined ? "" : " and takeOwnershipFrom"}`;
+  const text =
+    `Database ${id} cannot be adopted, because it was not created by this driver. Remove ` +
+    `${inputs}, and ${copyDatabaseAdvice}.`;
+  return new CosiError("AdoptionFailed", text, { cause });
+}
+
+function notFound({ driver, objects }: CheckedInputs, bucketId: string, cause: DriverCallError): CosiError {
+  if (contractTerms(driver).object === "deployment") {
     const text =
       `Database ${bucketId} cannot be adopted, because it does not exist at driver ${driver.driverName}. ` +
       "Correct existingDeploymentId.";

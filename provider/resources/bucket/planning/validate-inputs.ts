@@ -7,6 +7,7 @@ import { contractProblem } from "../../../contracts/traits";
 import { choiceProblem, type CheckFailures } from "../../../pulumi/check-failures";
 import { nameInputOf } from "../../../util/type-token";
 import { containsUnknown } from "../../../util/values";
+import { isBundledPostgresDriver } from "../../deployment/identity";
 import { takesGrantsAtCreate } from "../../model-registry";
 import { revokeNotFoundProblem } from "../../shared-plan";
 import { validateTakeOwnership } from "../creating/adoption";
@@ -54,7 +55,8 @@ function existingIdProblem(id: string, inputs: BucketInputs): string | undefined
   if (id === "") return `is empty. Use the id of an existing ${object}, or omit it to create one.`;
   if (inputs.deletionPolicy !== "Delete" || isOwned(inputs)) return undefined;
   const withAccount = knownContract(inputs.driver.contract)?.grantsAtCreate === true;
-  const canOwn = object === "bucket" && inputs.objects === undefined && !withAccount;
+  const canTransfer = object === "bucket" || isBundledPostgresDriver(inputs.driver);
+  const canOwn = canTransfer && inputs.objects === undefined && !withAccount;
   return (
     `requires deletionPolicy "Retain", because an adopted ${object} is never deleted.` +
     (canOwn ? " To own it, set takeOwnershipFrom." : "")

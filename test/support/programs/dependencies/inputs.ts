@@ -122,11 +122,14 @@ const inPlace: Readonly<Record<string, string>> = {
   "cosi20200227.BucketClass.accessMode": 'from("rw", "ro")',
 };
 
+/** These change in place, but need data that another stack has created, which one program cannot provide. */
+const needOtherStack = ["AppDatabase.takeOwnershipFrom"];
+
 /** The expression for each input of a component that changes in place. */
 export function inPlaceInputs(type: string): (readonly [input: string, expression: string])[] {
   return (inputsOf.get(type) ?? []).flatMap((input) => {
     for (const key of [`${type}.${input}`, input]) {
-      if (plain.includes(key) || replacing.includes(key)) return [];
+      if ([plain, replacing, needOtherStack].some((list) => list.includes(key))) return [];
       if (inPlace[key] !== undefined) return [[input, inPlace[key]] as const];
     }
     throw new Error(`Classify ${type}.${input} in ${__filename}`);

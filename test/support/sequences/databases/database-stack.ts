@@ -59,6 +59,17 @@ export class DatabaseStack {
     this.environment = { ...this.postgres.environment, PGUSER: "limited", PGPASSWORD: "limited-password" };
   }
 
+  /** A second stack, on the same server and in the same namespace. */
+  async sibling(): Promise<DatabaseStack> {
+    const other = Object.assign(new DatabaseStack(), {
+      environment: this.environment,
+      postgres: this.postgres,
+    });
+    other.#cluster = this.#cluster;
+    other.#stack = await this.#executor.createStack(`staging-${++this.#stacks}`);
+    return other;
+  }
+
   run(program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<Result> {
     const args = {
       contract: "deployment.v1alpha1",
@@ -138,6 +149,15 @@ export class DatabaseStack {
     );
     assert.ok(row);
     return row as { limit: number; extensions: string[] };
+  }
+
+  /** The ownership record of one of the driver's databases. */
+  async recordOf(database: string): Promise<{ owner: string; parameters: object }> {
+    const [row] = await query(
+      this.postgres,
+      `SELECT shobj_description(datdba, 'pg_authid')::json AS record FROM pg_database WHERE datname = '${database}'`,
+    );
+    return (row as { record: { owner: string; parameters: object } }).record;
   }
 
   async exists(database: string): Promise<boolean> {

@@ -1,6 +1,7 @@
 // Sequences for the settings of one AppDatabase. Their guards are in the PostgreSQL driver, which has no fake server.
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { queryAs } from "../../drivers/postgres-query";
 import { appDatabase, type DatabaseStack } from "./database-stack";
 
 const optional = <const T>(...values: T[]) => fc.constantFrom<(T | undefined)[]>(undefined, ...values);
@@ -20,7 +21,7 @@ const declared = fc.record({
 const step = fc.record({
   args: declared,
   fault: optional(undefined, "missing-extension", "other-name", "outage", "lost-reply"),
-  next: fc.constantFrom("retry", "revert", "edit", "import", "remove", "destroy"),
+  next: fc.constantFrom("retry", "revert", "edit", "import", "remove", "destroy", "takeover"),
 });
 
 export const databaseSequences = fc.record({
@@ -37,7 +38,8 @@ function dropsTables({ deletionPolicy, dropOnDelete, parameters }: Args): boolea
 
 /**
  * After each complete update, the application has its data and the declared settings, and has lost no extension. A
- * deletion drops the tables if, and only if, both the state and the last update allow it.
+ * deletion drops the tables if, and only if, both the state and the last update allow it. After a takeover, only the
+ * new owner's program decides.
  */
 export async function runDatabaseSequence(
   stack: DatabaseStack,
@@ -70,6 +72,20 @@ export async function runDatabaseSequence(
     return isDropped;
   }
 
+  /** The first attempt loses a reply. The former owner may have left any settings. */
+  async function takeOver(args: Args): Promise<void> {
+    const next = await stack.sibling();
+    const { owner } = await stack.recordOf(databaseName);
+    const taking = { existingDeploymentId: databaseName, takeOwnershipFrom: owner, protectData: false };
+    const taken = [appDatabase({ ...args, ...taking }, "taken")];
+    await next.run(taken, { ...quick, outage: { at: 1, losesReply: true } });
+    await next.succeed(taken, quick);
+    await stack.succeed([], { ...quick, command: "destroy" });
+    assert.equal((await queryAs(await next.secret("taken"), "TABLE items")).length, 1);
+    const { output } = await next.run([], { ...quick, command: "destroy" });
+    assert.equal(await stack.exists(databaseName), !dropsTables(args), output);
+  }
+
   await verify(first);
   for (const { args, fault, next } of steps) {
     const previous = applied;
@@ -88,6 +104,7 @@ export async function runDatabaseSequence(
 
     if (next === "edit") continue;
     if (next === "destroy") break;
+    if (next === "takeover") return takeOver(steps.at(-1)?.args ?? args);
     if (next === "import") {
       await importFirst();
       await remove("destroy", dropsTables(first));
