@@ -99,7 +99,8 @@ function requiredVariable(env: Environment, name: keyof typeof REQUIRED_VARIABLE
   return required(env, name, `set ${missing.join(", and ")}`);
 }
 
-function readServerConfig(env: Environment): ServerConfig {
+/** The part of {@link readConfig} that reaches the server. @throws ConfigError */
+export function readServerConfig(env: Environment): ServerConfig {
   const host = readHost(env, "PGHOST") ?? requiredVariable(env, "PGHOST");
   const port = readPort(env, "PGPORT") ?? DEFAULT_PORT;
   const sslMode = choice(env, "PGSSLMODE", sslModes, "verify-full");
