@@ -1,6 +1,13 @@
 #!/usr/bin/env node
+import { nodeVersionProblem } from "../provider/util/node-version";
 import { interruptText, runCommandLine } from "./commands";
 import { exitCodes } from "./exit-codes";
+
+const tooOld = nodeVersionProblem();
+if (tooOld !== undefined) {
+  process.stderr.write(`pulumi-cosi: ${tooOld}\n`);
+  process.exit(exitCodes.cannotRun);
+}
 
 const args = process.argv.slice(2);
 const interrupt = new AbortController();

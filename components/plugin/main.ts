@@ -1,5 +1,6 @@
 #!/usr/bin/env node
 /** `pulumi-resource-cosi` serves the core resources and the components to other languages. It prints its loopback port for the engine. */
+import "../../provider/pulumi/supported-node";
 import * as grpc from "@grpc/grpc-js";
 import { ResourceProviderService } from "@pulumi/pulumi/proto/provider_grpc_pb";
 import { engineArgument, serveEngine } from "../../provider/util/host-process";

@@ -1,6 +1,7 @@
 import { invalidConfigStatus } from "../../provider/contracts/driver-texts";
 import { errorText } from "../../provider/util/error-text";
-import { oldestNodeVersion, packageFile, packageVersion } from "../../provider/util/package-info";
+import { nodeVersionProblem } from "../../provider/util/node-version";
+import { packageFile, packageVersion } from "../../provider/util/package-info";
 import type { Calls } from "./calls/calls";
 import { ConfigError } from "./environment";
 import type { Log, LogFields } from "./log";
@@ -71,17 +72,9 @@ function help({ name, summary, variables, manual }: DriverProgram): string {
   ].join("\n");
 }
 
-/** npm only warns about `engines`, and an older runtime would fail in the middle of a change to the store. */
-function requireSupportedNode(): void {
-  const oldest = oldestNodeVersion();
-  if (Number.parseInt(process.versions.node, 10) >= oldest) return;
-  throw new Error(
-    `Node.js ${process.versions.node} is too old. Install Node.js ${oldest} or later, and repeat the command.`,
-  );
-}
-
 async function serve(create: () => RunnableDriver | Promise<RunnableDriver>): Promise<void> {
-  requireSupportedNode();
+  const tooOld = nodeVersionProblem();
+  if (tooOld !== undefined) throw new Error(tooOld);
   const { socket, services, calls, log, about, stop: stopWork } = await create();
   const server = await startServer(socket, services);
   log.info("serving", { ...about, socket: socket.path });

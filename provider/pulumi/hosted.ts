@@ -1,4 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
+import "./supported-node";
 import { unusedAliasesInput } from "../util/alias-option";
 import { exitWithEngine, engineAddress, hostEngineAddress } from "../util/host-process";
 import { OtherClusterError } from "../kubernetes/cluster-move";

@@ -1,4 +1,5 @@
 import * as pulumi from "@pulumi/pulumi";
+import "./supported-node";
 import { ProgramError } from "./program-error";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { conflictInput } from "./cluster-conflict";

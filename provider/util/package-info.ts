@@ -6,18 +6,9 @@ export function packageFile(path: string): string {
   return join(dirname(require.resolve("pulumi-cosi/package.json")), path);
 }
 
-function manifest() {
-  const text = readFileSync(packageFile("package.json"), "utf8");
-  return JSON.parse(text) as { version: string; engines: { node: string } };
-}
-
 export function packageVersion(): string {
-  return manifest().version;
-}
-
-/** The oldest major version of Node.js that the package supports. */
-export function oldestNodeVersion(): number {
-  return Number(manifest().engines.node.replace(">=", ""));
+  const text = readFileSync(packageFile("package.json"), "utf8");
+  return (JSON.parse(text) as { version: string }).version;
 }
 
 /** The name that `npm pack` gives this version. Messages name it, because anyone could publish the bare name. */

@@ -3,10 +3,12 @@ import { execFile } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { relative, resolve } from "node:path";
 import { promisify } from "node:util";
+import { oldestNodeVersion } from "../../provider/util/node-version";
 
 const root = resolve(__dirname, "../..");
-const { version, bin } = JSON.parse(readFileSync(resolve(root, "package.json"), "utf8")) as {
+const { version, bin, engines } = JSON.parse(readFileSync(resolve(root, "package.json"), "utf8")) as {
   version: string;
+  engines: { node: string };
   bin: Record<string, string>;
 };
 const drivers = ["cosi-driver-s3", "deployment-driver-postgres"];
@@ -66,19 +68,42 @@ describe("--help and --version", () => {
   }
 });
 
-describe("a bundled driver", () => {
-  function startOn(nodeVersion: string, name: string) {
+describe("a Node.js that reports a version before 26", () => {
+  function loadOn(nodeVersion: string, file: string) {
     const script = `Object.defineProperty(process.versions, "node", { value: "${nodeVersion}" });
       require(process.argv[1]);`;
-    return promisify(execFile)(process.execPath, ["-e", script, resolve(root, bin[name] ?? "")], { env: {} });
+    return promisify(execFile)(process.execPath, ["-e", script, resolve(root, file)], { env: {} });
   }
+  const text =
+    "[NodeTooOld] Node.js 24.21.0 is too old for pulumi-cosi. Install Node.js 26 or later, and repeat the command.";
+
+  it("is older than the engines of the package allow", () => {
+    assert.equal(engines.node, `>=${oldestNodeVersion}`);
+  });
 
   for (const name of drivers) {
-    it(`${name} does not start on a Node.js that reports a version before 26`, async () => {
-      const stderr = `${name}: Node.js 24.21.0 is too old. Install Node.js 26 or later, and repeat the command.\n`;
-      await assert.rejects(startOn("24.21.0", name), { code: 1, stderr });
+    it(`does not start ${name}`, async () => {
+      await assert.rejects(loadOn("24.21.0", bin[name] ?? ""), { code: 1, stderr: `${name}: ${text}\n` });
       // On a supported version, it goes on to read its empty environment.
-      await assert.rejects(startOn("26.0.0", name), { code: 78 });
+      await assert.rejects(loadOn("26.0.0", bin[name] ?? ""), { code: 78 });
+    });
+  }
+
+  it("runs no command", async () => {
+    await assert.rejects(loadOn("24.21.0", bin["pulumi-cosi"] ?? ""), {
+      code: 3,
+      stderr: `pulumi-cosi: ${text}\n`,
+    });
+  });
+
+  const others = [
+    "dist/core.js",
+    "dist/provider/resources/bucket/provider.js",
+    bin["pulumi-resource-cosi"] ?? "",
+  ];
+  for (const file of others) {
+    it(`does not load ${file}`, async () => {
+      await assert.rejects(loadOn("24.21.0", file), ({ stderr }) => String(stderr).includes(text));
     });
   }
 });

@@ -83,6 +83,8 @@ interface DriverCodes {
   EmptyDriverId: never;
   /** The program's folder lacks pulumi-cosi or some of its files, or has another version than a plugin or component package. Run `npm ci`, or [install the tarball](installation.md) there. */
   IncompleteInstallation: never;
+  /** The Node.js on the `PATH` is older than [the package requires](compatibility.md). Install a later version. */
+  NodeTooOld: never;
   /** The process of the components' resources cannot reach `pulumi-resource-cosi`. Make sure that `TMPDIR` is writable, and run the same command again. */
   PluginUnreachable: never;
 }
