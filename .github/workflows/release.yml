@@ -22,7 +22,7 @@ jobs:
       # --privileged allows the namespaces and mounts of the drivers' isolation tests.
       options: --init --privileged
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - name: Check the version and extract the release notes
@@ -44,17 +44,17 @@ jobs:
           apt-get update
           apt-get install --yes --no-install-recommends iproute2 jq python3-venv
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
       - run: npm pack --pack-destination /tmp/release
       - name: Test the source and the tarball
         run: PULUMI_COSI_TEST_TARBALL="/tmp/release/pulumi-cosi-${GITHUB_REF_NAME#v}.tgz" .ci/run
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: release
           path: /tmp/release
@@ -67,7 +67,7 @@ jobs:
     permissions:
       contents: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
       - name: Attach the tarball to the release
@@ -91,10 +91,10 @@ jobs:
       # For trusted publishing and the provenance statement.
       id-token: write
     steps:
-      - uses: actions/download-artifact@v5
+      - uses: actions/download-artifact@v8
         with:
           name: release
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: npm publish ./*.tgz --provenance --access public

@@ -32,7 +32,7 @@ jobs:
       # --privileged allows the namespaces and mounts of the drivers' isolation tests and of the local node.
       options: --init --privileged
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
           # A test builds the older releases from their commits.
@@ -48,15 +48,15 @@ jobs:
         # Ubuntu's kernel restricts it even in a privileged container. Other kernels lack the setting.
         run: sysctl --ignore --write kernel.apparmor_restrict_unprivileged_userns=0
       # MinIO, Garage, rclone, psql and socat come from conda-forge.
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
         with:
           init-shell: none
       # Builds the test drivers, and any tool whose release cannot be downloaded.
-      - uses: actions/setup-go@v6
+      - uses: actions/setup-go@v7
         with:
           go-version: stable
           cache: false
-      - uses: actions/cache@v4
+      - uses: actions/cache@v6
         with:
           path: ~/.cache/pulumi-cosi
           # test:full has more tools, and an entry is never updated.

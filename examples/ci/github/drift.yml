@@ -32,7 +32,7 @@ jobs:
             echo "::error::A manual run must use the default branch. Run the workflow again from $DEFAULT_BRANCH."
             exit 1
           fi
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: 0
           persist-credentials: false
@@ -50,7 +50,7 @@ jobs:
             exit 1
           fi
           git checkout --quiet --detach "$commit"
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm

@@ -30,7 +30,7 @@ jobs:
           echo '::error::A pull request from a fork or from Dependabot gets no secrets, so it cannot be previewed.' \
             'Read it, then push its commits to a new branch of this repository and open a pull request from there.'
           exit 1
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           fetch-depth: ${{ github.base_ref == github.event.repository.default_branch && 1 || 0 }}
           persist-credentials: false
@@ -44,7 +44,7 @@ jobs:
             git reset --quiet --hard
             echo "::warning::This branch cannot be merged with $BRANCH, so the review may report newer buckets as deleted."
           fi
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm

@@ -34,10 +34,10 @@ jobs:
             echo "::error::A manual run must use the default branch. Run the workflow again from $DEFAULT_BRANCH."
             exit 1
           fi
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
@@ -68,7 +68,7 @@ jobs:
           printf '%s\n' "$LINE" > "$RUNNER_TEMP/line"
           node_modules/.bin/pulumi-cosi review --fail-on data-loss,workload-disrupted --description "$RUNNER_TEMP/line" \
             -- --stack "$STACK" --save-plan "$RUNNER_TEMP/plan.json" | tee -a "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v5
+      - uses: actions/upload-artifact@v7
         with:
           name: plan
           path: ${{ runner.temp }}/plan.json
@@ -84,17 +84,17 @@ jobs:
     env:
       STACK: prod
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: actions/setup-node@v5
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
           cache: npm
       - uses: pulumi/actions@v7
         with: { pulumi-version: 3.278.0 }
       # Outside the checkout, so that Pulumi records the update as that of a clean commit.
-      - uses: actions/download-artifact@v6
+      - uses: actions/download-artifact@v8
         with:
           name: plan
           path: ${{ runner.temp }}
