@@ -36,7 +36,7 @@ function projectFiles(name: string, { program, description }: Project): Readonly
     "package.json": json(packageManifest(name)),
     "tsconfig.json": json({
       compilerOptions: {
-        target: "es2022",
+        target: "es2025",
         module: "nodenext",
         rootDir: ".",
         types: ["node"],

@@ -45,7 +45,7 @@ export async function precompiledStack(
 ): Promise<Stack> {
   const NODE_OPTIONS = `${process.env["NODE_OPTIONS"] ?? ""} ${withoutTsNode}`;
   const stack = await Stack.create({ source }, { ...variables, NODE_OPTIONS });
-  const compiled = ts.transpile(source, { target: ts.ScriptTarget.ES2022, module: ts.ModuleKind.CommonJS });
+  const compiled = ts.transpile(source, { target: ts.ScriptTarget.ES2025, module: ts.ModuleKind.CommonJS });
   const files = {
     "index.js": compiled + rejectTsNode,
     "package.json": '{ "main": "index.js" }',

@@ -6,7 +6,7 @@ import { runProgram } from "../support/packaging/installed-package";
 
 /** Runs a program as a user's unit test does, and returns the types of its resources. */
 async function runMocked(program: string, preview: boolean) {
-  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 };
+  const compilerOptions = { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2025 };
   const script = `
     const types = [];
     const newResource = ({ type }) => void types.push(type.split(":").at(-1));

@@ -12,7 +12,7 @@ export function describeArguments(): Map<string, DescribedArguments> {
     describedModules.map(({ entry }) => path.join(repository, entry)),
     {
       strict: true,
-      target: ts.ScriptTarget.ES2022,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.NodeNext,
       skipLibCheck: true,
       resolveJsonModule: true,

@@ -61,7 +61,7 @@ export function schemaOfClasses(): Schema {
     files.map((file) => path.join(repository, file)),
     {
       strict: true,
-      target: ts.ScriptTarget.ES2022,
+      target: ts.ScriptTarget.ES2025,
       module: ts.ModuleKind.NodeNext,
       skipLibCheck: true,
       resolveJsonModule: true,

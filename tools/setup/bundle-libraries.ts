@@ -12,8 +12,8 @@ const types = `${entry}export type { LimitFunction } from "p-limit";
 `;
 
 /**
- * Bundles the small libraries that the package uses. Most are ES modules, which neither Jest nor Node.js before 22.12
- * can `require`. Their types are not shipped, so no exported declaration may name one.
+ * Bundles the small libraries that the package uses. Most are ES modules, which Jest cannot
+ * `require`. Their types are not shipped, so no exported declaration may name one.
  */
 export function bundleLibraries(root: string, folder: string): Promise<void> {
   return writeBundle(root, folder, { entry, types });

@@ -18,7 +18,7 @@ export async function warnOfOpenSocket(log: Logger, socket: string, driverName: 
 }
 
 /**
- * Do not use `statSync` on a socket. Node 22 caches the file type, its module loader then stops resolving symbolic
+ * Do not use `statSync` on a socket. Node.js caches the file type, its module loader then stops resolving symbolic
  * links, and the next `require` loads a second copy of this package.
  */
 async function openMode(socket: string): Promise<string | undefined> {

@@ -44,7 +44,7 @@ describe("docs/backups.md, from MinIO to Garage", function () {
       .replace("https://s3.example.com", endpoint)
       .replace("https://garage.example.org:3903", garage.admin?.endpoint ?? "")
       .replace("https://garage.example.org", garage.endpoint);
-    const source = ts.transpile(local, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 });
+    const source = ts.transpile(local, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2025 });
     return stack.up([], {
       program: [{ type: "Script", name: "page", args: { source } }],
       variables: {

@@ -32,7 +32,7 @@ describe("docs/moving-in.md, on a simulated engine", function () {
     function run(program: string, update = stack.up): Promise<string> {
       const source = ts.transpile(program.replaceAll('"shop"', `"${namespace}"`), {
         module: ts.ModuleKind.CommonJS,
-        target: ts.ScriptTarget.ES2022,
+        target: ts.ScriptTarget.ES2025,
       });
       const { accessKeyId, secretAccessKey } = stack.store().server;
       return update([], {

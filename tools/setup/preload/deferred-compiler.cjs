@@ -10,7 +10,7 @@ const path = require("node:path");
 exports.deferCompiler = (root) => {
   const importer = path.join(root, "node_modules", "@pulumi", "pulumi", "typescript-shim.js");
   /** @type {(request: string, parent?: NodeJS.Module, ...rest: unknown[]) => object} */
-  // @ts-expect-error Node 22 documents no hook that can replace the exports of a module.
+  // @ts-expect-error Node.js documents no hook that can replace the exports of a module.
   const load = Module._load.bind(Module);
   /** @type {typeof load} */
   const loadOrDefer = (request, parent, ...rest) =>

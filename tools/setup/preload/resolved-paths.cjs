@@ -22,7 +22,7 @@ exports.cacheResolvedPaths = (root) => {
   const tables = new Map();
 
   /** @type {(request: string, parent?: NodeJS.Module, isMain?: boolean, options?: object) => string} */
-  // @ts-expect-error Node 22 documents no hook that can skip the resolution of `require`.
+  // @ts-expect-error Node.js documents no hook that can skip the resolution of `require`.
   const resolve = Module._resolveFilename.bind(Module);
 
   /** @type {typeof resolve} */

@@ -23,7 +23,7 @@ export class CompiledProgram {
   constructor() {
     const compilerOptions = {
       module: ts.ModuleKind.CommonJS,
-      target: ts.ScriptTarget.ES2022,
+      target: ts.ScriptTarget.ES2025,
       esModuleInterop: true,
     };
     for (const source of sources) {

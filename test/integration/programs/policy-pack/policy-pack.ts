@@ -35,7 +35,7 @@ export function writePolicyPack(folder: string, source: string, { typeChecked = 
     main,
     typeChecked
       ? source
-      : ts.transpile(source, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2022 }),
+      : ts.transpile(source, { module: ts.ModuleKind.CommonJS, target: ts.ScriptTarget.ES2025 }),
   );
   const modules = path.join(folder, "node_modules");
   if (!fs.existsSync(modules)) fs.symlinkSync(path.join(repository, "node_modules"), modules);
