@@ -1,4 +1,4 @@
-import { sleep } from "../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Problem } from "./check";
 import type { Context } from "./context";
 import type { CreatedBucket, Granted } from "./ledger";

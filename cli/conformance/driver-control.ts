@@ -1,9 +1,9 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import * as fs from "node:fs";
 import * as net from "node:net";
 import * as os from "node:os";
 import * as path from "node:path";
 import type { EndpointVariable } from "../../provider/contracts/contract";
-import { sleep } from "../../provider/driver/call/retry";
 import { maximumSocketPathBytes } from "../../provider/driver/connect/endpoint";
 import { driverEnvironment, executable } from "../../provider/driver/process/supervised-driver";
 import { removeFolder } from "../../provider/util/process-group";

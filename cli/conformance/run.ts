@@ -125,7 +125,7 @@ async function runChecks(context: Context, hooks: RunHooks): Promise<Report> {
     const verdict = await runCheck(check, context, unavailable);
     if (verdict === undefined) continue;
     const finding = { level: check.level ?? requirement.level, verdict: maskVerdict(verdict, context.mask) };
-    findings.set(requirement.id, [...(findings.get(requirement.id) ?? []), finding]);
+    findings.getOrInsert(requirement.id, []).push(finding);
     if (statusOf(finding) === "fail") context.failedIds.add(requirement.id);
     await cleanUp(1);
   }

@@ -88,8 +88,7 @@ export class StoreAccount implements CredentialProbe {
       );
     }
     return this.#answer(bucket, async (Bucket, abortSignal) => {
-      const versions = this.#versions.get(objectPath(Bucket, key)) ?? [];
-      this.#versions.set(objectPath(Bucket, key), versions);
+      const versions = this.#versions.getOrInsert(objectPath(Bucket, key), []);
       const request = new PutObjectCommand({ Bucket, Key: key, Body: key });
       const { VersionId } = await this.#client.send(request, { abortSignal });
       if (VersionId !== undefined) versions.push(VersionId);

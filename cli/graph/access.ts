@@ -123,15 +123,14 @@ function targetParts(key: GraphResource, stores: readonly GraphResource[]): [rig
 function diagramOf(links: readonly Link[], others: readonly Part[]): Diagram {
   const boxes = new Map<string, Box>();
   const idOf = ({ key, lines, shape, change }: Part): string => {
-    const box = boxes.get(key) ?? {
+    const box = boxes.getOrInsertComputed(key, () => ({
       id: `n${boxes.size + 1}`,
       lines: [...lines.map(shortened), ...(change === undefined ? [] : [change.toUpperCase()])],
       shape,
       change,
       losesData: false,
       frame: undefined,
-    };
-    boxes.set(key, box);
+    }));
     return box.id;
   };
   const arrows = links.map(([from, label, to]): Arrow => ({

@@ -97,8 +97,8 @@ function neighboursOf({ edges }: StackGraph): Neighbours {
   const before = new Map<string, string[]>();
   const after = new Map<string, string[]>();
   for (const { from, to } of edges) {
-    before.set(to, [...(before.get(to) ?? []), from]);
-    after.set(from, [...(after.get(from) ?? []), to]);
+    before.getOrInsert(to, []).push(from);
+    after.getOrInsert(from, []).push(to);
   }
   return { before, after };
 }

@@ -26,8 +26,7 @@ export function edgesOf(
   for (const { urn, dependsOn } of resources) {
     const to = nodeOf(urn);
     if (to === undefined) continue;
-    const found = sources.get(to.id) ?? new Set();
-    sources.set(to.id, found);
+    const found = sources.getOrInsertComputed(to.id, () => new Set());
     const all =
       to.role === "workload" ? dependsOn.flatMap((need) => [need, ...secretsBehind(need, to)]) : dependsOn;
     for (const from of all.map(nodeOf)) if (from !== undefined && isBefore(from, to)) found.add(from.id);

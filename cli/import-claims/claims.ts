@@ -210,7 +210,7 @@ function classWarnings(
     }
     const store = objectStoreOf(parameters);
     const key = JSON.stringify([provisioner, store.namespace, store.name]);
-    stores.set(key, [...(stores.get(key) ?? []), name]);
+    stores.getOrInsert(key, []).push(name);
   }
   if (stores.size > 1) {
     const groups = [...stores.values()].map((classNames) => classNames.join(" and "));

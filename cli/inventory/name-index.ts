@@ -4,9 +4,7 @@ export class Index<T> {
 
   add(name: string | undefined, value: T): void {
     if (name === undefined) return;
-    const values = this.#byName.get(name) ?? [];
-    values.push(value);
-    this.#byName.set(name, values);
+    this.#byName.getOrInsert(name, []).push(value);
   }
 
   get(name: string | undefined): readonly T[] {

@@ -51,8 +51,7 @@ export class Retries {
   shared(): SharedRead {
     const reads = new Map<string, Promise<unknown>>();
     return <T>(key: string, read: () => Promise<T>) => {
-      const result = reads.get(key) ?? this.run(read);
-      reads.set(key, result);
+      const result = reads.getOrInsertComputed(key, () => this.run(read));
       return result as Promise<T>;
     };
   }

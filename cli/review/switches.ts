@@ -56,7 +56,7 @@ export function switchFindings(steps: readonly PlannedStep[]): Finding[] {
   // An `AppDatabase` is reported for any other database, also under `Delete`.
   const moved = steps.filter((step) => isOtherDatabase(step, previousOwners(step)));
   const byData = Map.groupBy(switched, ({ data }) => data);
-  for (const data of moved) byData.set(data, byData.get(data) ?? []);
+  for (const data of moved) byData.getOrInsert(data, []);
   return [...byData].map(([data, bindings]) => switchFinding(data, bindings));
 }
 

@@ -22,8 +22,7 @@ export function messageLines(
 ): string[] {
   const messages = new Map<string, Set<string>>();
   for (const access of accesses) {
-    for (const message of messagesOf(access))
-      messages.set(message, (messages.get(message) ?? new Set<string>()).add(nameOf(access)));
+    for (const message of messagesOf(access)) messages.getOrInsert(message, new Set()).add(nameOf(access));
   }
   return [...messages].map(([message, names]) => `${listed([...names], maxNames)}: ${message}`);
 }

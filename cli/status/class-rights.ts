@@ -35,9 +35,9 @@ export class ClassObserver {
     const { kind, name, target = {} } = classOf(access);
     if (kind === undefined || name === undefined) return undefined;
     const key = canonical([target, kind, name]);
-    const reading =
-      this.#classes.get(key) ?? this.connect(target).then((client) => ifAllowed(client.get(kind, { name })));
-    this.#classes.set(key, reading);
+    const reading = this.#classes.getOrInsertComputed(key, () =>
+      this.connect(target).then((client) => ifAllowed(client.get(kind, { name }))),
+    );
     const shown = describe(kind, { name: declaredRights(access).className ?? name });
     const unknown = (reason: string) => ({ reason, isPermanent: true });
     try {

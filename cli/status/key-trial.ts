@@ -109,8 +109,7 @@ export class KeyTrials {
     await import("@aws-sdk/client-s3");
     const { endpoint } = target;
     const limit = waitMilliseconds[this.allowsUnreachable ? "optional" : "required"];
-    const wait = this.#waits.get(endpoint) ?? { end: Date.now() + limit };
-    this.#waits.set(endpoint, wait);
+    const wait = this.#waits.getOrInsertComputed(endpoint, () => ({ end: Date.now() + limit }));
     const timedOut = { outcome: "unreachable", detail: `${endpoint} did not respond in time` } as const;
     const remaining = wait.end - Date.now();
     if (!(remaining > 0)) return wait.failure ?? timedOut;

@@ -270,9 +270,7 @@ export class Observer {
   /** Unlike the pool, this remembers a failure, so that a cluster that is down costs one wait. */
   #connect(target: KubernetesTarget): Promise<KubernetesClient> {
     const key = canonical([target.kubeconfig, target.context, target.clusterUid]);
-    const client = this.#clusters.get(key) ?? this.ctx.clusters.connect(target);
-    this.#clusters.set(key, client);
-    return client;
+    return this.#clusters.getOrInsertComputed(key, () => this.ctx.clusters.connect(target));
   }
 
   #accountOf({ source, entry }: StoredAccess): Account {

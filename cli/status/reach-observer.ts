@@ -37,10 +37,9 @@ export class ReachObserver {
     for (const [index, { id, key, shown }] of (isDatabase(access.entry) ? [] : bucketsOf(access)).entries()) {
       if (missing.includes(index)) continue;
       const client = accountClient(this.ctx, typed<AccessOutputs>(access.entry));
-      const asked =
-        this.#withoutAccounts.get(key) ??
-        client.getBucketReach({ bucketId: id, withAccounts: false }).catch(toUnknown);
-      this.#withoutAccounts.set(key, asked);
+      const asked = this.#withoutAccounts.getOrInsertComputed(key, () =>
+        client.getBucketReach({ bucketId: id, withAccounts: false }).catch(toUnknown),
+      );
       const response = await asked;
       if (!isUnchecked(response)) responses[index] = response;
       unchecked.push(...(isUnchecked(response) ? [response] : response.anonymousUnchecked));

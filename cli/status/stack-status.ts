@@ -57,8 +57,7 @@ export function statusOf(
     accesses.map(async (access) => {
       // Each Driver has its own queue, so that the waits for several stores overlap.
       const driver = canonical(hiddenOrValue(access.entry.outputs, "driver.seed") ?? null);
-      const slots = queues.get(driver) ?? pLimit(concurrentAccesses);
-      queues.set(driver, slots);
+      const slots = queues.getOrInsertComputed(driver, () => pLimit(concurrentAccesses));
       const observed = await slots(async () =>
         ctx?.connections.cancelled.aborted === true ? undefined : observer?.observe(access),
       );

@@ -25,8 +25,7 @@ export class WorkloadIndex {
 
   async usersOf(secret: WorkloadSecret): Promise<string[] | Unknown> {
     const key = canonical([secret.kubernetes?.kubeconfig, secret.kubernetes?.context, secret.namespace]);
-    const listing = this.#namespaces.get(key) ?? this.#list(secret);
-    this.#namespaces.set(key, listing);
+    const listing = this.#namespaces.getOrInsertComputed(key, () => this.#list(secret));
     const templates = await listing;
     if (!Array.isArray(templates)) return templates;
     return templates.filter(({ secrets }) => secrets.includes(secret.name)).map(({ workload }) => workload);

@@ -246,9 +246,7 @@ export class Installations {
   #entries(): Entry[] {
     const program = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor();
     if (program === undefined) throw installError("Components can only be created in a Pulumi program.");
-    const known = this.#programs.get(program) ?? [];
-    this.#programs.set(program, known);
-    return known;
+    return this.#programs.getOrInsert(program, []);
   }
 
   #setUp(args: SetUpArgs, options: ModelOptions, origin: Origin): Installation {

@@ -112,9 +112,7 @@ function sharedCopyOf(provider: pulumi.ProviderResource): pulumi.ProviderResourc
   if (run === undefined) return copyOf(provider);
   return new DeferredProvider(
     provider.urn.apply((urn) => {
-      const copy = copiesInPackage.get(`${run} ${urn}`) ?? copyOf(provider);
-      copiesInPackage.set(`${run} ${urn}`, copy);
-      return copy;
+      return copiesInPackage.getOrInsertComputed(`${run} ${urn}`, () => copyOf(provider));
     }),
   );
 }

@@ -90,8 +90,7 @@ export class Catalog {
 
   #useStackCluster(module: string | undefined, name: string, isInstalled: boolean): void {
     if (module === undefined) return;
-    const first = this.#stackCluster.get(module) ?? { isInstalled, name };
-    this.#stackCluster.set(module, first);
+    const first = this.#stackCluster.getOrInsert(module, { isInstalled, name });
     if (first.isInstalled === isInstalled) return;
     const [installation, component] = isInstalled ? [name, first.name] : [first.name, name];
     throw new ProblemError(

@@ -60,9 +60,7 @@ export class OptionReader {
   /** @param reference `<urn>::<id>`. */
   #provider(reference: string): k8s.Provider {
     const urn = reference.slice(0, reference.lastIndexOf("::"));
-    const provider = this.#providers.get(urn) ?? new k8s.Provider(parseUrn(urn).name, {}, { urn });
-    this.#providers.set(urn, provider);
-    return provider;
+    return this.#providers.getOrInsertComputed(urn, () => new k8s.Provider(parseUrn(urn).name, {}, { urn }));
   }
 }
 

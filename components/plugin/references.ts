@@ -121,10 +121,10 @@ export class References {
 
   #driver(reference: unknown, dependencies: readonly string[]): pulumi.Resource {
     const key = digest([reference, dependencies]);
-    const driver =
-      this.#known.get(key) ?? new ReferencedDriver(entriesOf(reference) ?? unknownDriver(), dependencies);
-    this.#known.set(key, driver);
-    return driver;
+    return this.#known.getOrInsertComputed(
+      key,
+      () => new ReferencedDriver(entriesOf(reference) ?? unknownDriver(), dependencies),
+    );
   }
 
   #complete(given: unknown, [urn = "", ...others]: readonly string[]): unknown {

@@ -1,3 +1,4 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import type {
   CallResult,
@@ -18,7 +19,7 @@ import { RetryState, type FailedAttempt } from "./call/retry-state";
 import { DriverCallError, type Failure } from "./call/driver-call-error";
 import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
-import { pauseBeforeRetry, sleep } from "./call/retry";
+import { pauseBeforeRetry } from "./call/retry";
 import { storeScope } from "./call/store-scope";
 import { readAdministrator, readCaBundle } from "./store-cluster";
 import { openSession, type Session } from "./session";
@@ -45,9 +46,7 @@ const leftInGoneStore: Partial<Record<Verb, string>> = {
 /** Returns the pool's connection for these settings. */
 export function connectionTo(pool: DriverPool, settings: ConnectionSettings): Connection {
   const key = canonical(settings);
-  const connection = pool.open.get(key) ?? new Connection(pool, settings);
-  pool.open.set(key, connection);
-  return connection;
+  return pool.open.getOrInsertComputed(key, () => new Connection(pool, settings));
 }
 
 /** Calls one driver with deadlines and retries. Connects lazily, reconnects, and verifies the driver's identity. */
@@ -148,7 +147,7 @@ export class Connection implements Caller {
       if (round === 1) progress.reportNow(retries.elapsed, what);
       else progress.report(retries.elapsed, what);
       target.retrying?.(what);
-      await sleep(pause, this.pool.cancelled);
+      await sleep(pause, undefined, { signal: this.pool.cancelled }).catch(() => undefined);
       if (this.pool.cancelled.aborted) {
         const hint = "The run was cancelled, so the call was not retried. Run the command again to continue.";
         throw retries.error({ ...result, failure: { ...result.failure, hint } });

@@ -43,8 +43,7 @@ export class DriverPool {
   /** Enforces the smallest `maxConcurrentCalls` of all connections that have called the driver. */
   withCallSlot<T>(settings: ConnectionSettings, attempt: () => Promise<T>): Promise<T> {
     const key = locationKey(settings);
-    const limit = this.#limits.get(key) ?? pLimit(Infinity);
-    this.#limits.set(key, limit);
+    const limit = this.#limits.getOrInsertComputed(key, () => pLimit(Infinity));
     limit.concurrency = Math.min(limit.concurrency, settings.maxConcurrentCalls ?? Infinity);
     return limit(attempt);
   }

@@ -47,14 +47,12 @@ export function workloadReader(
     );
     if (kind === undefined) return Promise.resolve("unreadable" as const);
     const key = `${owner.kind}/${owner.name}`;
-    const result =
-      reads.get(key) ??
+    return reads.getOrInsertComputed(key, () =>
       client.get(kind, { namespace, name: owner.name }).catch((error: unknown) => {
         if (error instanceof KubernetesError && error.forbidden) return "unreadable" as const;
         throw error;
-      });
-    reads.set(key, result);
-    return result;
+      }),
+    );
   };
 
   /** A user may have rights for Deployments and none for ReplicaSets, which are named after their Deployment and revision. */

@@ -33,9 +33,9 @@ export function connectionOf(args: Partial<Record<keyof Connection, unknown>>, p
 
 function textInput(key: keyof Connection, input: unknown, prefix: string): Text {
   if (!holdsOutput(input)) return settingText(key, input, prefix);
-  const text = converted[key].get(input) ?? derive([input], ([value]) => settingText(key, value, prefix));
-  converted[key].set(input, text);
-  return text;
+  return converted[key].getOrInsertComputed(input, () =>
+    derive([input], ([value]) => settingText(key, value, prefix)),
+  );
 }
 
 function holdsOutput(input: unknown): input is object {

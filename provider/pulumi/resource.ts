@@ -57,15 +57,13 @@ export abstract class DynamicResource extends pulumi.CustomResource {
     }
     warnOfIgnoredOptions(`${type} ${name}`, opts ?? {}, ignoredByDynamicResources);
     // The aliases are known only after the SDK's constructor has run.
-    let constructed: ((resource: pulumi.Resource) => void) | undefined;
+    const constructed = Promise.withResolvers<pulumi.Resource>();
     const namesNewData = generatesDataName(type, props);
     const holdsData =
       namesNewData || type === "Bucket" || type === "Deployment" || props["programClaim"] !== undefined;
     const isOfAccess = opts?.parent !== undefined && isAppAccessType(typeToken(opts.parent));
     const aliased = (holdsData || isOfAccess || ("owner" in props && "resource" in props)) && {
-      aliased: new Promise<pulumi.Resource>((resolve) => (constructed = resolve)).then((resource) =>
-        aliasedInput(resource, namesNewData),
-      ),
+      aliased: constructed.promise.then((resource) => aliasedInput(resource, namesNewData)),
     };
     const outline = outlineInput({ type, props, holdsData });
     const inputs = programInputs({ ...props, ...aliased, ...outline.input }, ignoredInternally(opts ?? {}));
@@ -91,7 +89,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
       restoreTraceSettings();
     }
     requirePrivateFields(this, opts?.parent !== undefined);
-    constructed?.(this);
+    constructed.resolve(this);
     outline.constructed(this);
     completeMockedOutputs(this, `${module}:${type}`, name, props);
     completePreviewOutputs(this, inputs);
@@ -109,13 +107,7 @@ export abstract class DynamicResource extends pulumi.CustomResource {
  */
 export function parentUrn({ parent }: pulumi.CustomResourceOptions): Promise<string> | undefined {
   if (parent === undefined) return undefined;
-  const known = urns.get(parent);
-  if (known !== undefined) return known;
-  const urn = new Promise<string>((resolve) => {
-    parent.urn.apply(resolve);
-  });
-  urns.set(parent, urn);
-  return urn;
+  return urns.getOrInsertComputed(parent, () => new Promise((resolve) => parent.urn.apply(resolve)));
 }
 
 /** Lets siblings share one promise. */

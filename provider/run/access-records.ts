@@ -318,9 +318,7 @@ export class AccessRecords {
 
   /** @param key A history, or the URN of an app component below the stack. */
   at(key: History | string): AccessRecord {
-    const record = this.#records.get(key) ?? new Access();
-    this.#records.set(key, record);
-    return record;
+    return this.#records.getOrInsertComputed(key, () => new Access());
   }
 
   /** The records of all accesses that this run has seen. */

@@ -47,9 +47,7 @@ export class Drivers {
   async withOwnEntry(seed: string, action: EntryAction): Promise<void> {
     const { entry } = this.of(seed);
     if (entry !== undefined) return action(entry);
-    const actions = this.#awaitingEntry.get(seed) ?? [];
-    actions.push(action);
-    this.#awaitingEntry.set(seed, actions);
+    this.#awaitingEntry.getOrInsert(seed, []).push(action);
   }
 
   /** Runs all actions that await the entry, even if some fail. */

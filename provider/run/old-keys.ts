@@ -36,7 +36,7 @@ export class OldKeys {
   /** With the option `deleteBeforeReplace`, the delete has already ended. */
   expectDelete(access: object, name: string): void {
     const entries = this.#of(access);
-    entries.set(name, entries.get(name) ?? false);
+    entries.getOrInsert(name, false);
   }
 
   finishDelete(access: object, name: string): void {
@@ -50,8 +50,6 @@ export class OldKeys {
   }
 
   #of(access: object): Map<string, boolean> {
-    const entries = this.#deletes.get(access) ?? new Map<string, boolean>();
-    this.#deletes.set(access, entries);
-    return entries;
+    return this.#deletes.getOrInsertComputed(access, () => new Map<string, boolean>());
   }
 }

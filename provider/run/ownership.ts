@@ -321,15 +321,13 @@ export class OwnershipIndex {
   #at(paths: OwnedObject["ids"]): Users[] {
     const keys = paths.filter((path) => !containsUnknown(path)).map((path) => digest(path));
     return keys.map((key) => {
-      const users = this.#users.get(key) ?? {
+      return this.#users.getOrInsertComputed(key, () => ({
         owners: [],
         requests: [],
         declared: [],
         senders: [],
         holders: [],
-      };
-      this.#users.set(key, users);
-      return users;
+      }));
     });
   }
 }

@@ -261,9 +261,7 @@ export class ResourceRecords {
   }
 
   #at(key: History | string): Entry {
-    const record = this.#records.get(key) ?? {};
-    this.#records.set(key, record);
-    return record;
+    return this.#records.getOrInsert(key, {});
   }
 
   /** An earlier entry takes precedence. */

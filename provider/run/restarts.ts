@@ -24,8 +24,6 @@ export class Restarts {
 
   /** All waits for the workloads of an access share it. @param access The record of the access. */
   progressOf(access: object): RolloutProgress {
-    const progress = this.#progress.get(access) ?? new RolloutProgress();
-    this.#progress.set(access, progress);
-    return progress;
+    return this.#progress.getOrInsertComputed(access, () => new RolloutProgress());
   }
 }

@@ -23,8 +23,7 @@ export class SecretWriters {
     const secret = [kubernetes, namespace, secretName];
     if (secretName === "" || containsUnknown(secret)) return undefined;
     const key = digest(secret);
-    const other = this.#writers.get(key) ?? writer;
-    this.#writers.set(key, other);
+    const other = this.#writers.getOrInsert(key, writer);
     return other === writer ? undefined : describeResource(other);
   }
 

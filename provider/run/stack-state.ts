@@ -77,14 +77,12 @@ export class StackState {
   /** Exports the state again, once for each key. With checkpoints, it then has the steps that this run has finished. */
   readAgain(key: string): Promise<ExportedState | undefined> {
     if (!this.exists) return this.read();
-    const state =
-      this.#later.get(key) ??
+    return this.#later.getOrInsertComputed(key, () =>
       this.#exportConfirmed().then(
         (resources) => resources && new ExportedState(resources),
         () => undefined,
-      );
-    this.#later.set(key, state);
-    return state;
+      ),
+    );
   }
 
   /** True if the CLI is known to run `pulumi destroy`. It does not start the CLI. */

@@ -72,8 +72,7 @@ export class DataGraph {
         this.#data.set(urn, { urn, parent: this.#parents.get(urn) ?? "", ...describe(data), notes });
       for (const entry of own) {
         const path = secretOf(entry);
-        if (path !== undefined)
-          this.#secrets.set(path, [...(this.#secrets.get(path) ?? []), { owner: urn, entry }]);
+        if (path !== undefined) this.#secrets.getOrInsert(path, []).push({ owner: urn, entry });
       }
     }
   }

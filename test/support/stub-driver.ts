@@ -1,7 +1,7 @@
 import * as fs from "node:fs";
 import * as os from "node:os";
 import * as path from "node:path";
-import { sleep } from "../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 
 /** The report that the stub driver writes on each start. */
 export interface StubReport {

@@ -149,7 +149,7 @@ function filesOf(test: string, graph: ImportGraph, { textOf }: Sources): Set<str
 
 /** The files that have a name as part of a path in a string, other than in an import. */
 function naming(name: string, { graph, textOf }: Sources): string[] {
-  const literal = name.replaceAll(/\W/g, "\\$&");
+  const literal = RegExp.escape(name);
   const mention = new RegExp(`^(?!import |\\} from ).*["'\`/]${literal}(\\.[cm]?[jt]s)?["'\`/]`, "m");
   return name === "." ? [] : [...graph.keys()].filter((file) => mention.test(textOf(file)));
 }

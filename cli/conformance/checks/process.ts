@@ -1,5 +1,5 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import * as fs from "node:fs";
-import { sleep } from "../../../provider/driver/call/retry";
 import type { Check, Problem } from "../check";
 import { describeExit } from "../driver-process";
 import { expectOk, problem, recommended, verdict } from "../expectations";

@@ -17,8 +17,7 @@ function sharedSecrets({ contract, replies }: Context): Problem[] {
   const holders = new Map<string, string>();
   for (const reply of replies.grants) {
     for (const secret of longSecrets(reply)) {
-      const holder = holders.get(secret) ?? reply.accountId;
-      holders.set(secret, holder);
+      const holder = holders.getOrInsert(secret, reply.accountId);
       if (holder === reply.accountId) continue;
       return [
         {

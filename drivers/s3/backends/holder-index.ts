@@ -75,9 +75,7 @@ export class HolderIndex {
   #insert(candidate: Candidate): void {
     const order = this.#count++;
     for (const bucket of candidate.buckets ?? [undefined]) {
-      const entries = this.#byBucket.get(bucket) ?? [];
-      entries.push({ order, candidate });
-      this.#byBucket.set(bucket, entries);
+      this.#byBucket.getOrInsert(bucket, []).push({ order, candidate });
     }
   }
 }

@@ -64,8 +64,7 @@ export function createRequestHandler(
       const url = `${request.protocol}//${request.hostname}:${request.port ?? ""}`;
       const socket = socketFor(url, endpoints);
       const proxy = socket === undefined ? environmentProxy(url, env) : undefined;
-      const handler = byRoute.get(socket ?? proxy) ?? handlerFor(proxy, socket);
-      byRoute.set(socket ?? proxy, handler);
+      const handler = byRoute.getOrInsertComputed(socket ?? proxy, () => handlerFor(proxy, socket));
       let isWrite = !["GET", "HEAD"].includes(request.method);
       const endpoint = endpointOf(request, endpoints);
       try {

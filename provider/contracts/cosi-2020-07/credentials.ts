@@ -65,8 +65,7 @@ export function credentialEntries(
   const entries = new Map<string, Map<string, string>>();
   for (const [index, { kind, values }] of issued.entries()) {
     const entry = kind === "generic" ? entryNames[protocol] : kind;
-    const keys = entries.get(entry) ?? new Map<string, string>();
-    entries.set(entry, keys);
+    const keys = entries.getOrInsertComputed(entry, () => new Map<string, string>());
     for (const [key, value] of Object.entries(values)) {
       keys.set(issued.length === 1 ? key : `${index}.${key}`, value);
     }

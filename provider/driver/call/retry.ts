@@ -27,16 +27,3 @@ export class AttemptCodes {
     return this.#unspecificErrors < maximumUnspecificErrors;
   }
 }
-
-/** Resolves early if the signal is aborted. */
-export function sleep(milliseconds: number, signal?: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    const wake = (): void => {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", wake);
-      resolve();
-    };
-    const timer = setTimeout(wake, signal?.aborted === true ? 0 : milliseconds);
-    signal?.addEventListener("abort", wake);
-  });
-}

@@ -63,8 +63,7 @@ class Program {
       this.#transformed.add(resource);
     if (this.#data.size === 0) return undefined;
     const sources = sourcesOf(props).map(ownerOf);
-    for (const source of sources.filter(isOwn))
-      this.#users.set(source, (this.#users.get(source) ?? new Set()).add(resource));
+    for (const source of sources.filter(isOwn)) this.#users.getOrInsert(source, new Set()).add(resource);
     this.#usedComponents.set(
       resource,
       sources.filter((source) => pulumi.ComponentResource.isInstance(source) && !isOwn(source)),
@@ -82,7 +81,7 @@ class Program {
 
   addSecret(resource: pulumi.Resource, secret: SecretInputs): void {
     const owner = ownerOf(resource);
-    this.#secrets.set(owner, [...(this.#secrets.get(owner) ?? []), secret]);
+    this.#secrets.getOrInsert(owner, []).push(secret);
   }
 
   /** Resolves once the code that is running has declared its resources. */
@@ -243,13 +242,13 @@ export function outlineInput({ type, props, holdsData }: OwnResource): {
   readonly constructed: (resource: pulumi.Resource) => void;
 } {
   const program = currentProgram();
-  let resolve: ((resource: pulumi.Resource) => void) | undefined;
+  const { promise, resolve } = Promise.withResolvers<pulumi.Resource>();
   const { namespace, name, spec, objects, existingBucketId, existingDeploymentId } = readRecord(props);
   const adoptedId = existingBucketId ?? existingDeploymentId;
   // The bucket of a claim always has a name. That of a static Bucket has none, and no resource precedes it.
   const isAdopter = adoptedId !== undefined && name === undefined;
   const isFirst = holdsData && (objects === undefined || isAdopter);
-  const input = isFirst ? { outline: program.outlineOf(new Promise((done) => (resolve = done))) } : {};
+  const input = isFirst ? { outline: program.outlineOf(promise) } : {};
   const secret = type === "Secret" ? name : readRecord(spec)["credentialsSecretName"];
   return {
     input,
@@ -261,7 +260,7 @@ export function outlineInput({ type, props, holdsData }: OwnResource): {
           name: secret,
           isWritten: type === "Secret",
         } as SecretInputs);
-      resolve?.(resource);
+      resolve(resource);
     },
   };
 }

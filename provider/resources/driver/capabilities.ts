@@ -131,8 +131,7 @@ export function reportedCapabilities(
   target: CallTarget,
 ): Promise<readonly string[]> {
   const connection = connect(ctx, driver);
-  const reported =
-    ctx.reportedCapabilities.get(connection) ??
+  return ctx.reportedCapabilities.getOrInsertComputed(connection, () =>
     extensionClient(connection, target)
       .getCapabilities()
       .then(
@@ -142,9 +141,8 @@ export function reportedCapabilities(
           ctx.reportedCapabilities.delete(connection);
           throw error;
         },
-      );
-  ctx.reportedCapabilities.set(connection, reported);
-  return reported;
+      ),
+  );
 }
 
 function describeUnsupported(

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { reportText } from "../../../cli/conformance/report-text";
 import {
@@ -6,7 +7,6 @@ import {
   DriverCreateBucketResponse,
   DriverGrantBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { sleep } from "../../../provider/driver/call/retry";
 import { paths } from "../../support/cosi-v1alpha1";
 import { Rejection } from "./support/memory-driver";
 import { idsWith, line, TestedDriver } from "./support/tested-driver";

@@ -1,11 +1,11 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import {
   DriverCreateBucketRequest,
   DriverGrantBucketAccessRequest,
   DriverRevokeBucketAccessRequest,
 } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { sleep } from "../../../provider/driver/call/retry";
 import { reportText } from "../../../cli/conformance/report-text";
 import { paths } from "../../support/cosi-v1alpha1";
 import { Rejection, type Fault } from "./support/memory-driver";

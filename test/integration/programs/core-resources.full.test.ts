@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { sleep } from "../../../provider/driver/call/retry";
 import { answers } from "../../support/cosi-v1alpha1";
 import { runPrintedCommand } from "../../support/leave-data";
 import { diagnostics } from "../../support/programs/output";

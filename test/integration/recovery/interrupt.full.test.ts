@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { sleep } from "../../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 import { quickProgram } from "../../support/programs/program";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
 import { Stack } from "../../support/stack";

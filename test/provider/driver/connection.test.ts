@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget } from "../../../provider/contracts/contract";
 import { Connection } from "../../../provider/driver/connection";
 import { DriverCallError } from "../../../provider/driver/call/driver-call-error";
 import { WrongDriverError } from "../../../provider/driver/call/guard";
-import { sleep } from "../../../provider/driver/call/retry";
 import { forEachContract } from "../../support/contracts-under-test";
 import { answers, driverName, paths, secretKey } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as http from "node:http";
 import type { AddressInfo } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
-import { sleep } from "../../../provider/driver/call/retry";
 import { answers, driverName, alwaysOkDriver, paths, secretKey } from "../../support/cosi-v1alpha1";
 import { assertCode } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";

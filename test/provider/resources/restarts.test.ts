@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as net from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { sleep } from "../../../provider/driver/call/retry";
 import { answers, alwaysOkDriver, paths } from "../../support/cosi-v1alpha1";
 import { Lifecycle, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";

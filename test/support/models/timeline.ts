@@ -1,4 +1,4 @@
-import { sleep } from "../../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 import { isRecord, sameValue } from "../../../provider/util/values";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { secretKind, type KubernetesKind, type KubernetesObject } from "../../../provider/kubernetes/object";

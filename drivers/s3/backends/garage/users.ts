@@ -71,7 +71,7 @@ export function garageUsers(api: GarageApi, store: Store): UserStore {
       const wanted = new Map<string, string[]>();
       for (const permission of permissions) {
         const { id } = await api.bucket(permission.bucket);
-        wanted.set(id, [...(wanted.get(id) ?? []), ...rightsOf(permission)]);
+        wanted.getOrInsert(id, []).push(...rightsOf(permission));
       }
       for (const { id: accessKeyId } of await ownKeys(user)) {
         // AllowBucketKey only adds permissions, and DenyBucketKey only removes them.

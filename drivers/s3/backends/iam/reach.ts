@@ -177,14 +177,12 @@ class SharedPolicies {
 
   #once(key: string, read: () => Promise<NamedPolicy[]>): Promise<NamedPolicy[]> {
     // A caller may repeat a read that has failed.
-    const policies =
-      this.#read.get(key) ??
+    return this.#read.getOrInsertComputed(key, () =>
       read().catch((error: unknown) => {
         this.#read.delete(key);
         throw error;
-      });
-    this.#read.set(key, policies);
-    return policies;
+      }),
+    );
   }
 }
 

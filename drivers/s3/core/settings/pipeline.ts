@@ -49,8 +49,7 @@ export async function applySettings(bucket: OpenBucket, change: Change): Promise
     const problem = settingProblem(bucket.backend, field, wanted);
     if (problem !== undefined) throw invalid(field, problem);
   }
-  const writes = lastWrites.get(bucket.backend) ?? new RecentValues<StoreSettings>();
-  lastWrites.set(bucket.backend, writes);
+  const writes = lastWrites.getOrInsertComputed(bucket.backend, () => new RecentValues<StoreSettings>());
   const applied = new Map(bucket.applied);
   const open = { ...bucket, applied };
   const warnings: string[] = [];

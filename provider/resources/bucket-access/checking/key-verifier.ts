@@ -131,8 +131,7 @@ export class KeyVerifier {
   async lastingRejection(findOld: () => Promise<KeyVerifier | undefined>): Promise<string | undefined> {
     const { ctx, access, targets } = this;
     const id = digest(targets.map((target) => ({ ...target, bucket: "", prefix: "" })));
-    const trial = ctx.keyTrials.get(id) ?? this.awaitActivation();
-    ctx.keyTrials.set(id, trial);
+    const trial = ctx.keyTrials.getOrInsertComputed(id, () => this.awaitActivation());
     const { isRejected, detail } = await trial;
     const failure = isRejected === undefined ? await this.lastingFailureBeside(await findOld()) : undefined;
     if (failure !== undefined) return `${failure}, although the same request succeeds with the old key`;

@@ -223,15 +223,12 @@ export function accountClient(
 }
 
 function searchIdOf(ctx: RunContext): string {
-  const id = searchIds.get(ctx) ?? randomUUID();
-  searchIds.set(ctx, id);
-  return id;
+  return searchIds.getOrInsertComputed(ctx, () => randomUUID());
 }
 
 function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly ListedAccount[] | Unknown> {
   const connection = connect(ctx, access.driver);
-  const listed =
-    listings.get(connection) ??
+  return listings.getOrInsertComputed(connection, () =>
     accountClient(ctx, access)
       .listAccounts({ accountIds: [] })
       .then(
@@ -242,9 +239,8 @@ function listOnce(ctx: RunContext, access: AccessOutputs): Promise<readonly List
           if (error instanceof CosiError && error.errorCode === "WrongStore") listings.delete(connection);
           return toUnknown(error);
         },
-      );
-  listings.set(connection, listed);
-  return listed;
+      ),
+  );
 }
 
 function whyNotCompared(access: AccessOutputs): Unknown | undefined {

@@ -38,9 +38,7 @@ export async function keepsRecords(ctx: RunContext, { driver }: CheckedInputs): 
 /** Warns if the store denies or lacks the listing. @throws CosiError after any other failure. */
 export function searchStore(ctx: RunContext, bucket: CheckedInputs): Promise<StoreContents> {
   const connection = connect(ctx, bucket.driver);
-  const search = searches.get(connection) ?? readStore(ctx, bucket);
-  searches.set(connection, search);
-  return search;
+  return searches.getOrInsertComputed(connection, () => readStore(ctx, bucket));
 }
 
 async function readStore(ctx: RunContext, bucket: CheckedInputs): Promise<StoreContents> {

@@ -23,8 +23,7 @@ const programs = new WeakMap<object, { readonly all: Declarers; readonly adoptin
  */
 export async function sharedSettingsInput(bucket: Declaration): Promise<SettingField[] | undefined> {
   const key = pulumi.runtime.getStackResource() ?? pulumi.runtime.getMonitor() ?? programs;
-  const program = programs.get(key) ?? { all: {}, adopting: {} };
-  programs.set(key, program);
+  const program = programs.getOrInsertComputed(key, () => ({ all: {}, adopting: {} }));
   const adopts = bucket.existingBucketId !== undefined;
   for (const field of settingFields.filter((name) => mayDeclare(bucket, name))) {
     (program.all[field] ??= []).push(bucket);

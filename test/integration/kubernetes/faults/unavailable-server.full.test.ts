@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { sleep } from "../../../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 import { changeMetadata } from "../../../../provider/kubernetes/metadata";
 import type { KubernetesKind, ObjectReference } from "../../../../provider/kubernetes/object";
 import {

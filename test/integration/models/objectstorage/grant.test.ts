@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { bucketAccessKind, bucketKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { sleep } from "../../../../provider/driver/call/retry";
 import { assertCode } from "../../../support/errors";
 import { beginRun } from "../../../support/run";
 import { KilledRun } from "../../../support/recovery/killed-run";

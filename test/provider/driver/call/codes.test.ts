@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import * as zlib from "node:zlib";
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import type { CallTarget, Verb } from "../../../../provider/contracts/contract";
 import { contractOf } from "../../../../provider/contracts/registry";
@@ -7,7 +8,7 @@ import { defaultHint } from "../../../../provider/driver/call/hints";
 import { Connection } from "../../../../provider/driver/connection";
 import { DriverCallError } from "../../../../provider/driver/call/driver-call-error";
 import { provesNothingCreated } from "../../../../provider/driver/call/outcome";
-import { pauseBeforeRetry, sleep } from "../../../../provider/driver/call/retry";
+import { pauseBeforeRetry } from "../../../../provider/driver/call/retry";
 import { defaultTimeouts, type ConnectionSettings } from "../../../../provider/driver/settings";
 import { render } from "../../../../provider/util/errors";
 import { forEachContract } from "../../../support/contracts-under-test";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { AsyncLocalStorage } from "node:async_hooks";
+import { setTimeout as sleep } from "node:timers/promises";
 import { DriverGrantBucketAccessRequest } from "../../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { sleep } from "../../../../provider/driver/call/retry";
 import type { DriverReference } from "../../../../provider/driver/reference";
 import { answers, alwaysOkDriver, paths } from "../../../support/cosi-v1alpha1";
 import type { Answer, FakeDriver } from "../../../support/fake-driver";

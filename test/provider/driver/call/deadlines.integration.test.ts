@@ -4,7 +4,7 @@ import * as fs from "node:fs";
 import * as http2 from "node:http2";
 import * as net from "node:net";
 import * as path from "node:path";
-import { sleep } from "../../../../provider/driver/call/retry";
+import { setTimeout as sleep } from "node:timers/promises";
 import { Connection } from "../../../../provider/driver/connection";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import type { ErrorCode } from "../../../../provider/util/errors";
