@@ -1,5 +1,5 @@
 // Every process checks this first. npm only warns about `engines`, and an older runtime would fail in the middle of a change.
-import { withCode } from "./errors/cosi-error";
+import type { ErrorCode } from "./errors/codes";
 
 /** The major version in the `engines` of package.json. */
 export const oldestNodeVersion = 26;
@@ -8,8 +8,7 @@ export const oldestNodeVersion = 26;
 export function nodeVersionProblem(): string | undefined {
   const { node } = process.versions;
   if (Number.parseInt(node, 10) >= oldestNodeVersion) return undefined;
-  return withCode(
-    "NodeTooOld",
-    `Node.js ${node} is too old for pulumi-cosi. Install Node.js ${oldestNodeVersion} or later, and repeat the command.`,
-  );
+  // `withCode` would make `--help` load more modules.
+  const code: ErrorCode = "NodeTooOld";
+  return `[${code}] Node.js ${node} is too old for pulumi-cosi. Install Node.js ${oldestNodeVersion} or later, and repeat the command.`;
 }

@@ -45,6 +45,7 @@ describe("--help and --version", () => {
         "cli/commands.js",
         "cli/exit-codes.js",
         "cli/main.js",
+        "provider/util/node-version.js",
         "provider/util/package-info.js",
       ]);
     });

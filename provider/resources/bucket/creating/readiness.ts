@@ -1,10 +1,11 @@
+import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { outputsOf, type CheckedInputs, type KnownBucket } from "../state";
 import { targetOf } from "../target";
 import type { Readiness } from "../../../contracts/contract";
 import { contractTerms } from "../../../contracts/registry";
 import { hasCode } from "../../../driver/call/outcome";
-import { pauseBeforeRetry, sleep } from "../../../driver/call/retry";
+import { pauseBeforeRetry } from "../../../driver/call/retry";
 import { Progress } from "../../../driver/progress";
 import { outputMask } from "../../../driver/secrets/output-mask";
 import { connectionSettingsOf } from "../../../driver/settings";
@@ -61,7 +62,7 @@ export async function waitUntilReady(
       throw notReadyError(inputs, created, text);
     }
     progress.report(elapsed, `waiting for the ${object} ${name} to be ready${detail}`);
-    await sleep(pause, ctx.connections.cancelled);
+    await sleep(pause, undefined, { signal: ctx.connections.cancelled }).catch(() => undefined);
     if (ctx.connections.cancelled.aborted)
       throw notReadyError(
         inputs,
