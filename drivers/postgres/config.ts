@@ -2,6 +2,7 @@ import { dirname, resolve } from "node:path";
 import { certificatesIn } from "../../provider/contracts/credentials/postgres";
 import {
   clientSslModes,
+  existingDatabasesVariable,
   hostFormat,
   isHost,
   isKeyPair,
@@ -21,6 +22,7 @@ import {
 } from "../common/environment";
 import { LOG_LEVELS, type LogLevel } from "../common/log";
 import { type SocketConfig, readSocketConfig } from "../common/server/socket-config";
+import { type AllowedPairs, parsePairs } from "./core/existing/allowed-pairs";
 
 export type SslMode = (typeof sslModes)[number];
 
@@ -44,6 +46,8 @@ export interface ServerConfig {
   readonly certificateAuthorities: string | undefined;
   /** The untrusted extensions that the administrator may install. @default none */
   readonly allowedExtensions?: readonly string[];
+  /** The databases that the driver did not create, and the roles that logins may act as in them. @default none */
+  readonly existingDatabases?: AllowedPairs;
   readonly client: ClientConfig;
 }
 
@@ -118,6 +122,7 @@ export function readServerConfig(env: Environment): ServerConfig {
       PLAIN_PASSWORDS,
       "it requires the SSL mode verify-full, or verify-ca with a private CA",
     );
+  const pairs = optional(env, existingDatabasesVariable);
   return {
     host,
     port,
@@ -130,6 +135,7 @@ export function readServerConfig(env: Environment): ServerConfig {
     sslMode,
     certificateAuthorities: authorities,
     ...readAllowedExtensions(env, "POSTGRES_DRIVER_ALLOWED_EXTENSIONS"),
+    ...(pairs !== undefined && { existingDatabases: parsePairs(existingDatabasesVariable, pairs) }),
     client: {
       host: readHost(env, "POSTGRES_DRIVER_CLIENT_HOST") ?? host,
       port: readPort(env, "POSTGRES_DRIVER_CLIENT_PORT") ?? port,

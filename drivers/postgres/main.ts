@@ -8,6 +8,7 @@ import { runDriver } from "../common/run-driver";
 import { readConfig } from "./config";
 import { deploymentSettingsService } from "./contracts/deployment-settings";
 import { deploymentV1alpha1 } from "./contracts/deployment-v1alpha1/services";
+import { existingDatabaseService } from "./contracts/existing-database";
 import { createDriver } from "./core/driver";
 import { toDriverError } from "./core/server-error";
 
@@ -38,6 +39,7 @@ runDriver(program, () => {
       accountService(driver.checks, calls),
       deletionPolicyService(driver.deployments, calls),
       deploymentSettingsService(driver.deployments, calls),
+      existingDatabaseService(driver.existing, calls),
     ],
     calls,
     log,

@@ -59,6 +59,11 @@ const extensionList: Rule = (value) =>
     ? undefined
     : `${quote(value)} is not a comma-separated list of extension names`;
 
+const roleName: Rule = (value) => {
+  const problem = roleNameProblem(value);
+  return problem === undefined ? undefined : `the name ${problem}`;
+};
+
 /** The keys of a create and of a delete's context. */
 export const DEPLOYMENT_RULES = {
   onDelete: oneOf("refuse-tables", "drop"),
@@ -75,5 +80,6 @@ export const ACCOUNT_RULES = {
   mode: oneOf(...loginModes),
   onRevoke: oneOf("reassign", "refuse"),
   stableRole: oneOf("true", "false"),
+  [existingRoleParameter]: roleName,
   connectionLimit,
 } satisfies Rules;

@@ -15,6 +15,9 @@ export function isHost(host: string): boolean {
   return /^(\/[^,]*|[\w.-]+)$/.test(host) || isIPv6(address);
 }
 
+/** Lists the pairs of an existing database and role that the driver may grant. `*` allows all. */
+export const existingDatabasesVariable = "POSTGRES_DRIVER_EXISTING_DATABASES";
+
 /** The values of a grant's parameter `mode`. */
 export const loginModes = ["connect", "readonly", "readwrite", "admin"] as const;
 

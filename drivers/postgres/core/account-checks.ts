@@ -2,6 +2,7 @@ import {
   type AccountChecks,
   type AccountKey,
   type AccountName,
+  type Extra,
   type Inspection,
   type KnownAccount,
   missingAccount,
@@ -9,17 +10,16 @@ import {
 } from "../../common/account-service";
 import { OwnerGuard, UnrecordedAccountError } from "../../common/calls/owner-guard";
 import { DriverError } from "../../common/driver-error";
-import type { Log } from "../../common/log";
 import type { Parameters } from "../../common/parameters";
 import { quote } from "../../common/text";
-import type { ServerConfig } from "../config";
 import { accountSettings, checkAccountParameters } from "./account-parameters";
 import { type Accounts, unrecordedRole } from "./accounts";
 import { borrowedExtra, findBorrowedRights, lendersOf } from "./borrowed-rights";
 import { findDeployment, findRole, type Login } from "./catalog";
 import { changing } from "./changes";
-import { Connections } from "./connections";
 import { disableCopiedLogin } from "./copied-login";
+import { findExistingRole } from "./existing/facts";
+import { roleFindings } from "./existing/refusals";
 import { findExtras } from "./extras";
 import { describeLostMemberships } from "./memberships";
 import { rejectMissingRecords } from "./missing-records";
@@ -27,7 +27,7 @@ import { findDatabaseExtras } from "./ownership";
 import { hasRecord, parseAccountRecord } from "./record";
 import { rolesOfMode } from "./role-names";
 import type { Server } from "./server";
-import { reasonOf, sqlStateOf } from "./server-error";
+import { reasonOf } from "./server-error";
 import { type Session, textIn } from "./session";
 import { identifier, literal, sql } from "./sql";
 import { stableRoles } from "./stable-roles";
@@ -47,8 +47,6 @@ export class LoginChecks implements AccountChecks {
   constructor(
     private readonly server: Server,
     private readonly accounts: Accounts,
-    private readonly config: ServerConfig,
-    private readonly log: Log,
     private readonly driver: string,
   ) {}
 
@@ -108,7 +106,11 @@ export class LoginChecks implements AccountChecks {
 
   async #search(session: Session, login: Login): Promise<NonNullable<Inspection["extras"]>> {
     const { record } = login;
-    const found = [...(await findExtras(session, login)), ...(await findDatabaseExtras(session, record))];
+    const found = [
+      ...(await findExtras(session, login)),
+      ...(await findDatabaseExtras(session, record)),
+      ...(await findRoleExtras(session, login)),
+    ];
     const lenders = await lendersOf(session, record);
     const { database } = await findDeployment(session, this.driver, record.deployment);
     if (lenders.length === 0 || database?.ours !== true) return { found, unchecked: [] };
@@ -220,28 +222,24 @@ export class LoginChecks implements AccountChecks {
 
   /** Logs in at the address at which the administrator has just succeeded, and sends no statement. */
   async #tryLogin({ bucketId, accountId }: AccountName, password: string): Promise<Inspection["key"]> {
-    const asked = { forPassword: false };
-    const { certificate: _certificate, ...config } = this.config;
-    const asLogin = {
-      ...config,
-      user: accountId,
-      get password() {
-        asked.forPassword = true;
-        return password;
-      },
-    };
-    try {
-      await new Connections(asLogin, this.log).connected(bucketId, () => Promise.resolve());
-    } catch (error) {
-      const state = sqlStateOf(error instanceof DriverError ? error.cause : error) ?? "";
+    const { wasAsked, error, state = "" } = await this.server.tryLogin(bucketId, accountId, password);
+    if (error !== undefined) {
       if (state === "28P01") return "dead";
       const isAuthenticated =
-        state === TOO_MANY_CONNECTIONS ? asked.forPassword : AFTER_AUTHENTICATION.includes(state);
+        state === TOO_MANY_CONNECTIONS ? wasAsked : AFTER_AUTHENTICATION.includes(state);
       // With 28000, pg_hba.conf does not admit the login from here.
       if (!isAuthenticated) return { reason: reasonOf(error), isPermanent: state === "28000" };
     }
-    return asked.forPassword ? "works" : { reason: TRUSTED_HOST, isPermanent: true };
+    return wasAsked ? "works" : { reason: TRUSTED_HOST, isPermanent: true };
   }
+}
+
+/** A missing role is reported as a lost membership. */
+async function findRoleExtras(session: Session, { record }: Login): Promise<Extra[]> {
+  const { existingRole } = accountSettings(record.parameters);
+  if (existingRole === undefined) return [];
+  const role = await findExistingRole(session, { database: record.deployment, role: existingRole });
+  return role === undefined ? [] : roleFindings(existingRole, role);
 }
 
 /** The memberships of a login, or of the role that it runs as, in deployment roles above its mode. */

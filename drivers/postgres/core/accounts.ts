@@ -5,30 +5,31 @@ import { DriverError } from "../../common/driver-error";
 import { GrantSecrets } from "../../common/grant-secrets";
 import { updateExisting } from "../../common/update-existing";
 import type { Parameters } from "../../common/parameters";
-import { quote, shorten } from "../../common/text";
-import { accountSettings, type AccountSettings } from "./account-parameters";
-import { joinRoles, requireOtherRole } from "./administrator";
+import { quote } from "../../common/text";
+import { accountSettings } from "./account-parameters";
+import { requireOtherRole } from "./administrator";
 import { findRole, hasDatabasePrivilege, holdingsOf, loginsOf, type FoundRole, type Login } from "./catalog";
 import { changing } from "./changes";
 import { endWriterRoles } from "./definer-functions";
 import type { Deployments } from "./deployments";
+import type { ExistingLogins } from "./existing/logins";
 import { chooseFamily, familyOf, isSameAccess, joinFamily } from "./families";
 import { findRoleKey } from "./former-roles";
-import { describeGrant, MAX_WARNING } from "./grant-warnings";
-import { disableAdvice, disableLogin, enableLogin, terminateSessions } from "./login";
+import { carriedWarnings, describeGrant } from "./grant-warnings";
+import { disableAdvice, disableLogin, enableLogin, terminateSessions, writeLogin } from "./login";
 import { removeLogin } from "./login-removal";
 import { copyRecordsAdvice, lacksRecords } from "./missing-records";
 import { checkRoleName, requireNameInDatabase } from "./names";
 import { explainOtherOwner } from "./ownership";
 import { withPreparedHint } from "./prepared";
 import { requireDropped } from "./read-back";
-import { formatRecord, requireSame, type AccountRecord } from "./record";
+import { requireSame, type AccountRecord } from "./record";
 import { carryDisabledLogin, carryRestrictions } from "./restrictions";
 import { newPassword } from "./scram";
 import type { Server } from "./server";
 import { kindOf, reasonOf, toDriverError } from "./server-error";
 import type { Session } from "./session";
-import { identifier, literal, sql } from "./sql";
+import { identifier, sql } from "./sql";
 import { grantRoles, reclaimPlaceholder, stableRoles } from "./stable-roles";
 
 /** An account and its current password. */
@@ -48,6 +49,7 @@ export class Accounts {
   constructor(
     private readonly server: Server,
     private readonly deployments: Deployments,
+    private readonly existing: ExistingLogins,
     private readonly driver: string,
   ) {}
 
@@ -65,8 +67,11 @@ export class Accounts {
     succession?: Succession,
   ): Promise<Grant> {
     checkRoleName("name", account);
+    const { existingRole } = accountSettings(parameters);
+    const pair = existingRole === undefined ? undefined : { database: deployment, role: existingRole };
+    if (pair !== undefined) this.existing.requireAllowed(pair);
     return changing(this.server, this.driver, { verb: "grant", deployment, account }, async (session) => {
-      await this.deployments.requireReady(session, deployment);
+      if (pair === undefined) await this.deployments.requireReady(session, deployment);
       const found = await findRole(session, this.driver, account);
       const lineage = (found?.record ?? succession)?.lineage;
       const requested: AccountRecord = {
@@ -95,10 +100,12 @@ export class Accounts {
       const verifier = await this.server.passwordValue(password);
       const write = async () => {
         await requireNameInDatabase(session, "name", account, deployment);
+        if (pair !== undefined)
+          return this.existing.write(session, { pair, record, verifier, found, old, succession });
         await this.#inDatabase(session, record, succession, async (inside) => {
           const copied = await inside.transaction(async () => {
             // A client's open transaction could otherwise block the password change.
-            await this.server.unblock(inside, writeLogin(inside, record, exists, verifier), session);
+            await this.server.unblock(inside, writeAccount(inside, record, exists, verifier), session);
             const disabled = await carryDisabledLogin(inside, record, succession);
             return old === undefined
               ? disabled
@@ -213,9 +220,7 @@ export class Accounts {
     // that the account already has, and those that it had through the old login would end with that login.
     const copied = await carryRestrictions(inside, old, { name: record.account, record });
     await this.server.unblock(inside, joinFamily(inside, record), session);
-    if (copied.length === 0) return [];
-    const warning = `login ${quote(record.account)} has these from the login that it replaces: ${copied.join(", ")}`;
-    return [shorten(warning, MAX_WARNING)];
+    return carriedWarnings(record.account, copied);
   }
 
   /** True if the account exists as requested, false if the name is free. Throws on a conflict. */
@@ -286,39 +291,32 @@ export function unrecordedRole({ name, oid }: FoundRole): UnrecordedAccountError
 }
 
 /** Creates or updates the role and its privileges. */
-async function writeLogin(
+async function writeAccount(
   inside: Session,
   record: AccountRecord,
   exists: boolean,
   verifier: string,
 ): Promise<void> {
-  const role = identifier(record.account);
   const verb = exists || (await reclaimPlaceholder(inside, record)) ? "ALTER" : "CREATE";
-  await inside.query(
-    `${verb} ${sql`ROLE ${role} LOGIN PASSWORD ${literal(verifier)}`} ${limitOf(accountSettings(record.parameters))}`,
-  );
-  await inside.query(sql`COMMENT ON ROLE ${role} IS ${literal(formatRecord(record))}`);
-  await joinRoles(inside, [record.account]);
+  await writeLogin(inside, record, verb, verifier, accountSettings(record.parameters).connectionLimit);
   await grantRoles(inside, record);
 }
 
 /** After an interrupted update the caller may not know the account, so the records decide. */
 async function findPredecessor(
   session: Session,
-  { driver, deployment, account, owner }: AccountRecord,
+  { driver, deployment, account, owner, parameters }: AccountRecord,
   { lineage, replaces }: Succession,
 ): Promise<Login | undefined> {
+  const { existingRole } = accountSettings(parameters);
   const logins = (await loginsOf(session, driver, deployment)).filter(
-    ({ record }) => record.account !== account,
+    ({ record }) =>
+      record.account !== account && accountSettings(record.parameters).existingRole === existingRole,
   );
   return (
     logins.find(({ record }) => record.account === replaces) ??
     logins.find(({ record }) => (record.lineage ?? record.account) === lineage && record.owner === owner)
   );
-}
-
-function limitOf({ connectionLimit }: AccountSettings): string {
-  return connectionLimit === undefined ? "" : sql`CONNECTION LIMIT ${connectionLimit}`;
 }
 
 class OwnsObjectsError extends DriverError {}

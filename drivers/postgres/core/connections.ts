@@ -6,6 +6,7 @@ import { Client } from "pg";
 import { errorText } from "../../../provider/util/error-text";
 import { isUntrustedCertificate } from "../../../provider/util/tls-trust";
 import { MisconfiguredError, StoreWrites } from "../../common/calls/misconfiguration";
+import { DriverError } from "../../common/driver-error";
 import type { Log } from "../../common/log";
 import type { ServerConfig } from "../config";
 import { scramVerifier } from "./scram";
@@ -50,6 +51,15 @@ const NOT_FROM_ENVIRONMENT = { sslnegotiation: "postgres", replication: "false" 
 const NO_PASSWORD =
   "the server asks for a password despite the client certificate; set PGPASSWORD, or use the method cert in pg_hba.conf";
 
+/** The result of {@link Connections.tryLogin}. */
+export interface LoginAttempt {
+  /** The server has asked for a password. */
+  readonly wasAsked: boolean;
+  /** Undefined if the login has succeeded. */
+  readonly error?: Error;
+  readonly state?: string | undefined;
+}
+
 /** Connections to a PostgreSQL server, as its administrator. */
 export class Connections {
   constructor(
@@ -64,6 +74,27 @@ export class Connections {
   /** The value of `PASSWORD` in a statement. */
   passwordValue(password: string): Promise<string> {
     return this.config.sendsPlainPasswords === true ? Promise.resolve(password) : scramVerifier(password);
+  }
+
+  /** Logs in as another role, and sends no statement. Without a password, it disconnects when it is asked for one. */
+  async tryLogin(database: string, user: string, password?: string): Promise<LoginAttempt> {
+    const attempt = { wasAsked: false };
+    const { certificate: _certificate, ...config } = this.config;
+    const asLogin = {
+      ...config,
+      user,
+      get password() {
+        attempt.wasAsked = true;
+        return password;
+      },
+    };
+    try {
+      await new Connections(asLogin, this.log).connected(database, () => Promise.resolve());
+      return attempt;
+    } catch (error) {
+      if (!(error instanceof Error)) throw error;
+      return { ...attempt, error, state: sqlStateOf(error instanceof DriverError ? error.cause : error) };
+    }
   }
 
   /** Runs a task with a connection to a database. */

@@ -7,11 +7,11 @@ import { quote } from "../../common/text";
 import { requireOtherRole } from "./administrator";
 import { type FoundRole, findRole } from "./catalog";
 import { changing } from "./changes";
-import { terminateSessions } from "./login";
+import { disableStatements, terminateSessions } from "./login";
 import type { Server } from "./server";
 import { kindOf, reasonOf } from "./server-error";
 import type { Session } from "./session";
-import { identifier, literal, sql } from "./sql";
+import { identifier, sql } from "./sql";
 
 /**
  * Disables a login that has no record, and terminates its sessions. Succeeds without a proof if that is already done.
@@ -58,7 +58,5 @@ async function disable(server: Server, session: Session, role: FoundRole): Promi
 }
 
 function stepsFor({ name }: FoundRole): string {
-  const statements = sql`ALTER ROLE ${identifier(name)} NOLOGIN;
-    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(name)}`;
-  return `have a superuser run \`${statements}\`, which keeps its tables`;
+  return `have a superuser run \`${disableStatements(name)}\`, which keeps its tables`;
 }

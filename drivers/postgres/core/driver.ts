@@ -4,6 +4,7 @@ import type { ClientConfig, ServerConfig } from "../config";
 import { LoginChecks } from "./account-checks";
 import { Accounts } from "./accounts";
 import { Deployments } from "./deployments";
+import { ExistingLogins } from "./existing/logins";
 import { Server } from "./server";
 import { Settings } from "./settings";
 import { storeProbe } from "./store-probe";
@@ -14,6 +15,7 @@ export interface Driver {
   readonly client: ClientConfig;
   readonly deployments: Deployments;
   readonly accounts: Accounts;
+  readonly existing: ExistingLogins;
   readonly checks: LoginChecks;
   readonly probe: StoreProbe;
 }
@@ -24,13 +26,15 @@ export function createDriver(name: string, config: ServerConfig, log: Log): Driv
   // Driver names are case-insensitive.
   const identity = name.toLowerCase();
   const deployments = new Deployments(server, identity, new Settings(server, config.allowedExtensions ?? []));
-  const accounts = new Accounts(server, deployments, identity);
+  const existing = new ExistingLogins(server, identity, config.existingDatabases ?? []);
+  const accounts = new Accounts(server, deployments, existing, identity);
   return {
     name,
     client: config.client,
     deployments,
     accounts,
-    checks: new LoginChecks(server, accounts, config, log, identity),
+    existing,
+    checks: new LoginChecks(server, accounts, identity),
     probe: storeProbe(server, config, identity),
   };
 }

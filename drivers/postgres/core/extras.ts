@@ -11,7 +11,8 @@ import { type Session, textIn } from "./session";
 import { identifier, sql } from "./sql";
 import { stableRoles } from "./stable-roles";
 
-const ATTRIBUTES = `concat_ws(' ', CASE WHEN r.rolsuper THEN 'SUPERUSER' END,
+/** Selects the attributes of the role `r`. */
+export const ATTRIBUTES = `concat_ws(' ', CASE WHEN r.rolsuper THEN 'SUPERUSER' END,
   CASE WHEN r.rolcreaterole THEN 'CREATEROLE' END, CASE WHEN r.rolcreatedb THEN 'CREATEDB' END,
   CASE WHEN r.rolreplication THEN 'REPLICATION' END, CASE WHEN r.rolbypassrls THEN 'BYPASSRLS' END)`;
 
@@ -37,7 +38,7 @@ export async function findExtras(session: Session, login: Login): Promise<Extra[
   const found = attributesIn(textIn(own, "attributes")).map((name) => attribute(name, login.name));
   const memberships = await membershipsOf(session, login);
   const { driver, deployment, parameters } = login.record;
-  const { mode } = accountSettings(parameters);
+  const { mode, existingRole } = accountSettings(parameters);
   const { included, above } = rolesOfMode(driver, deployment, mode);
   const repaired = [login.name, stableRoles(login.record).session];
   const { owner, admin } = deploymentRoles(driver, deployment);
@@ -51,6 +52,8 @@ export async function findExtras(session: Session, login: Login): Promise<Extra[
     visited.add(state);
     for (const next of memberships.filter((membership) => membership.member === member)) {
       const { role, isOwn } = next;
+      // The findings about that role advise changing it. Revoking this membership would be an outage.
+      if (role === existingRole && member === login.name) continue;
       // The comparison of the rights reports this one, and a repair revokes it.
       if (above.includes(role) && repaired.includes(member)) continue;
       const attributes = canSet && next.canSet ? next.attributes : [];
@@ -118,6 +121,6 @@ async function membershipsOf(session: Session, { name, record }: Login): Promise
   });
 }
 
-function attributesIn(text: string): string[] {
+export function attributesIn(text: string): string[] {
   return text.split(" ").filter(Boolean);
 }

@@ -12,9 +12,9 @@ import { stableRoles } from "./stable-roles";
 /** Undefined if the account's sessions run as a role that outlives it. */
 export function familyOf(record: AccountRecord | HeirRecord): string | undefined {
   if (record.kind === "heir") return record.family;
-  const { mode } = accountSettings(record.parameters);
+  const { mode, existingRole } = accountSettings(record.parameters);
   const { access, session } = stableRoles(record);
-  if (mode === "admin" || session !== undefined) return undefined;
+  if (mode === "admin" || (session ?? existingRole) !== undefined) return undefined;
   // Up to 0.10.0, no family was recorded.
   const lineage = accessIdOf(record) ?? [record.owner ?? "", record.lineage ?? record.account];
   return record.family ?? sha256(canonical([mode, access ?? "", lineage]), 16);

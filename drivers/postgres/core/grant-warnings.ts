@@ -39,6 +39,17 @@ export async function describeGrant(
   ];
 }
 
+/** @param copied - what a new login has got from the one that it replaces, without values. */
+export function carriedWarnings(login: string, copied: readonly string[]): string[] {
+  if (copied.length === 0) return [];
+  return [
+    shorten(
+      `login ${quote(login)} has these from the login that it replaces: ${copied.join(", ")}`,
+      MAX_WARNING,
+    ),
+  ];
+}
+
 /** Also for a revoke, because the old login may have created functions since the grant of its successor. */
 export function definerWarnings(inside: Session, owners: FunctionOwners): Promise<string[]> {
   return warningsOf(

@@ -4,6 +4,7 @@ import { accountSettings } from "./account-parameters";
 import { loginsOf, type FoundRole } from "./catalog";
 import { endWriterRoles, shareWriterRole } from "./definer-functions";
 import type { Deployments } from "./deployments";
+import { dropIntoRole } from "./existing/removal";
 import { requireNoForeignGrants } from "./foreign-grants";
 import { definerWarnings } from "./grant-warnings";
 import { equipFamily, reassignToHeir } from "./heir-rights";
@@ -40,7 +41,9 @@ export async function removeLogin(
   const { driver, deployment, account } = login;
   const record = { kind: "heir", driver, deployment, of: account } as const;
   const removal = { oldOwner: role, record, requireFree };
+  const { existingRole } = accountSettings(login.parameters);
   const attempt = async () => {
+    if (existingRole !== undefined) return dropIntoRole(server, session, removal, existingRole);
     const isHome = await deployments.isUsable(session, deployment);
     await releaseElsewhere(server, session, removal, isHome ? deployment : undefined);
     await server.connected(isHome ? deployment : server.maintenanceDatabase, async (inside) => {

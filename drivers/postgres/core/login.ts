@@ -1,6 +1,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
+import { joinRoles } from "./administrator";
 import type { FoundRole } from "./catalog";
 import { preparedBy, rollBackPrepared } from "./prepared";
 import { formatRecord, type AccountRecord } from "./record";
@@ -33,11 +34,35 @@ export async function enableLogin(session: Session, role: FoundRole, record: Acc
   await session.query(loginStatement(role.name, "LOGIN", record));
 }
 
+/** Creates or updates a login with its record, and makes the administrator a member of it. */
+export async function writeLogin(
+  session: Session,
+  record: AccountRecord,
+  verb: "CREATE" | "ALTER",
+  verifier: string,
+  connectionLimit: number | undefined,
+): Promise<void> {
+  const limit = connectionLimit === undefined ? "" : sql`CONNECTION LIMIT ${connectionLimit}`;
+  await session.query(
+    `${verb} ${sql`ROLE ${identifier(record.account)} LOGIN PASSWORD ${literal(verifier)}`} ${limit}`,
+  );
+  await writeRecord(session, record);
+  await joinRoles(session, [record.account]);
+}
+
+export async function writeRecord(session: Session, record: AccountRecord): Promise<void> {
+  await session.query(sql`COMMENT ON ROLE ${identifier(record.account)} IS ${literal(formatRecord(record))}`);
+}
+
 /** For a rotation that stops. The old password may have leaked, so this is a way to end it without one. */
 export function disableAdvice(login: string): string {
-  const disable = sql`ALTER ROLE ${identifier(login)} NOLOGIN;
-    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(login)}`;
-  return `The old login is unchanged. To disable it now, run \`${disable}\` as the administrator`;
+  return `The old login is unchanged. To disable it now, run \`${disableStatements(login)}\` as the administrator`;
+}
+
+/** For users to run. They disable a role's login and terminate its sessions. */
+export function disableStatements(role: string): string {
+  return sql`ALTER ROLE ${identifier(role)} NOLOGIN;
+    SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = ${literal(role)}`;
 }
 
 /** Sent as one message, which makes it one transaction. */

@@ -114,11 +114,12 @@ async function lostLinks(session: Session, login: Login): Promise<(Link & { stat
 /** The memberships that a login's rights depend on, according to the records. */
 function chainOf({ name, record }: Login, others: readonly RecordedRole[], ownsDatabase: boolean): Link[] {
   const { driver, deployment } = record;
-  const { mode } = accountSettings(record.parameters);
+  const { mode, existingRole } = accountSettings(record.parameters);
   const roles = deploymentRoles(driver, deployment);
   const { access, session } = mode === "admin" ? {} : stableRoles(record);
   const { included } = rolesOfMode(driver, deployment, mode);
   const pairs = [
+    [existingRole, name],
     [session, name],
     [access, name],
     [access, session],

@@ -42,23 +42,34 @@ export async function releaseElsewhere(
   }
   for (const { database } of await holdingsOf(session, oldOwner.oid)) {
     if (database === home || database === undefined) continue;
-    await server
-      .connected(database, async (inside) => {
-        await reassignInBatches(inside, removal, () => reassignToRest(inside, removal, "batch"));
-        await inside.transaction(() =>
-          releaseHere(inside, session, removal, () => reassignToRest(inside, removal)),
-        );
-      })
-      .catch(async (error: unknown) => {
-        // No lock keeps another call from dropping that database, and the role's objects with it.
-        const found = (await findDeployment(session, record.driver, database)).database;
-        if (found === undefined) return;
-        if (!found.broken) throw error;
-        throw new DriverError(
-          "aborted",
-          `database ${quote(database)} is being dropped; retry after that has finished`,
-        );
-      });
+    await releaseIn(server, session, removal, database, (inside, scope) =>
+      reassignToRest(inside, removal, scope),
+    );
+  }
+}
+
+/** Reassigns the role's objects in one database, and drops its privileges there and on shared objects. */
+export async function releaseIn(
+  server: Server,
+  session: Session,
+  removal: RoleRemoval,
+  database: string,
+  reassign: (inside: Session, scope: Scope) => Promise<void>,
+): Promise<void> {
+  try {
+    await server.connected(database, async (inside) => {
+      await reassignInBatches(inside, removal, () => reassign(inside, "batch"));
+      await inside.transaction(() => releaseHere(inside, session, removal, () => reassign(inside, "all")));
+    });
+  } catch (error) {
+    // No lock keeps another call from dropping that database, and the role's objects with it.
+    const found = (await findDeployment(session, removal.record.driver, database)).database;
+    if (found === undefined) return;
+    if (!found.broken) throw error;
+    throw new DriverError(
+      "aborted",
+      `database ${quote(database)} is being dropped; retry after that has finished`,
+    );
   }
 }
 

@@ -46,6 +46,10 @@ export interface AccountRecord {
   readonly roleKey?: string | undefined;
   /** Shared by the logins that may use each other's objects. Read it with `familyOf`. */
   readonly family?: string | undefined;
+  /** With `existingRole`: digests of the settings that came from that role. A successor gets the role's present ones. */
+  readonly fromRole?: readonly string[] | undefined;
+  /** With `existingRole`: the first login has not passed its checks yet, and no caller has its password. */
+  readonly isTrial?: true | undefined;
 }
 
 /** Stored on a role that inherits a dropped role's objects, or that outlives a login. */
@@ -103,6 +107,7 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
   const lineageId = typeof found["lineageId"] === "string" && { lineageId: found["lineageId"] };
   const roleKey = typeof found["roleKey"] === "string" && { roleKey: found["roleKey"] };
   const family = typeof found["family"] === "string" && { family: found["family"] };
+  const fromRole = Array.isArray(found["fromRole"]) && { fromRole: found["fromRole"].map(String) };
   return (
     common && {
       kind: "account",
@@ -111,6 +116,8 @@ export function parseAccountRecord(comment: string): AccountRecord | undefined {
       ...lineageId,
       ...roleKey,
       ...family,
+      ...fromRole,
+      ...(found["isTrial"] === true && { isTrial: true }),
       account: found["account"],
       leaving: found["leaving"] === true,
     }

@@ -170,31 +170,49 @@ async function limitCopies(inside: Session, old: Login, next: Login): Promise<Co
 /** The server stores these as lists of identifiers, and would take one literal for one element. */
 const LIST_SETTINGS = /^(search_path|temp_tablespaces|(local|session)_preload_libraries)$/;
 
-async function settingCopies(inside: Session, old: Login, to: string): Promise<Copy[]> {
-  const rows = await inside.query(
+/** A default of `ALTER ROLE … SET` or `ALTER DATABASE … SET`. */
+export interface Setting {
+  /** Empty for all databases. */
+  readonly database: string;
+  readonly name: string;
+  readonly value: string;
+}
+
+/** @param role - undefined for the settings that apply to all roles. */
+export async function settingsOf(session: Session, role: string | undefined): Promise<Setting[]> {
+  const rows = await session.query(
     `SELECT datname::text AS database, option_name AS name, option_value AS value
-      FROM pg_db_role_setting s JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase,
-      pg_options_to_table(setconfig) WHERE rolname = $1 AND NOT (option_name = 'role' AND option_value = $2)`,
-    [
-      old.name,
-      stableRoles(old.record).session ?? deploymentRoles(old.record.driver, old.record.deployment).admin,
-    ],
+      FROM pg_db_role_setting s LEFT JOIN pg_roles r ON r.oid = setrole LEFT JOIN pg_database d ON d.oid = setdatabase,
+      pg_options_to_table(setconfig) WHERE rolname IS NOT DISTINCT FROM $1::name`,
+    [role ?? null],
   );
-  return rows.map((row) => {
-    const [database, name, value] = [textIn(row, "database"), textIn(row, "name"), textIn(row, "value")];
-    const elements = [...value.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(
-      ([plain, quoted]) => quoted?.replaceAll('""', '"') ?? plain.toLowerCase(),
-    );
-    const values = LIST_SETTINGS.test(name) && elements.length > 0 ? elements : [value];
-    const statement = [
-      sql`ALTER ROLE ${identifier(to)}`,
-      database === "" ? "" : sql`IN DATABASE ${identifier(database)}`,
-      sql`SET ${identifier(name)} TO`,
-      values.map((element) => literal(element).text).join(", "),
-    ].join(" ");
-    const remedy = `let a superuser GRANT SET ON PARAMETER ${name} to the administrator`;
-    return { subject: `setting ${name}`, statement, remedy };
-  });
+  return rows.map((row) => ({
+    database: textIn(row, "database"),
+    name: textIn(row, "name"),
+    value: textIn(row, "value"),
+  }));
+}
+
+export function settingCopy({ database, name, value }: Setting, to: string): Copy {
+  const elements = [...value.matchAll(/"((?:[^"]|"")*)"|[^\s,]+/g)].map(
+    ([plain, quoted]) => quoted?.replaceAll('""', '"') ?? plain.toLowerCase(),
+  );
+  const values = LIST_SETTINGS.test(name) && elements.length > 0 ? elements : [value];
+  const statement = [
+    sql`ALTER ROLE ${identifier(to)}`,
+    database === "" ? "" : sql`IN DATABASE ${identifier(database)}`,
+    sql`SET ${identifier(name)} TO`,
+    values.map((element) => literal(element).text).join(", "),
+  ].join(" ");
+  const remedy = `let a superuser GRANT SET ON PARAMETER ${name} to the administrator`;
+  return { subject: `setting ${name}`, statement, remedy };
+}
+
+async function settingCopies(inside: Session, { name, record }: Login, to: string): Promise<Copy[]> {
+  const runsAs = stableRoles(record).session ?? deploymentRoles(record.driver, record.deployment).admin;
+  return (await settingsOf(inside, name))
+    .filter((setting) => setting.name !== "role" || setting.value !== runsAs)
+    .map((setting) => settingCopy(setting, to));
 }
 
 /** The groups of `from` through which a policy applies, or that the setting `role` needs. `to` is in the shared ones. */

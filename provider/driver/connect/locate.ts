@@ -1,5 +1,6 @@
 import * as fs from "node:fs";
 import { dirname } from "node:path";
+import { existingDatabasesVariable } from "../../contracts/postgres-server";
 import { recoveryOf } from "../call/codes";
 import type { Channel } from "./channel";
 import { ConnectFailure } from "./connect-failure";
@@ -66,6 +67,8 @@ export async function locateDriver(
     const environment = {
       ...(s3 === undefined ? {} : s3Environment({ ...s3, ...ca }, administrator)),
       ...(postgres === undefined ? {} : postgresEnvironment({ ...postgres, ...ca }, administrator)),
+      // A driver that this process starts has no other callers, and the program has its administrator's credentials.
+      ...(variable === "Deployment_ENDPOINT" && { [existingDatabasesVariable]: "*" }),
       ...settings.environment,
       ...route?.variables(),
     };
