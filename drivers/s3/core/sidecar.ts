@@ -5,9 +5,16 @@ import type { Accounts, Grant } from "./accounts";
 import type { Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { REMEMBERED_MS } from "./kept-keys";
-import { type Parameters, bucketIdentity, formatParameters, ownerIn, parseParameters } from "./parameters";
+import {
+  type Parameters,
+  accessIdentity,
+  bucketIdentity,
+  formatParameters,
+  ownerIn,
+  parseAccessRecord,
+} from "./parameters";
 import { RecentValues } from "./stale-reads";
-import { type Tags, TAG, userIn } from "./tags";
+import { type RecordCheck, type Tags, TAG, userIn } from "./tags";
 
 /** The parts of a driver that need a connection to its store. */
 export interface Connected {
@@ -30,6 +37,8 @@ const OWNED = "it belongs to a Pulumi stack that calls the driver directly";
 export class Sidecar {
   /** The IDs that this process has generated, until their bucket exists. */
   readonly #generated = new RecentValues<true>(REMEMBERED_MS);
+  /** The buckets whose create has begun in this process, until it succeeds. */
+  readonly #unfinished = new RecentValues<true>(REMEMBERED_MS);
 
   constructor(
     private readonly driver: string,
@@ -51,28 +60,24 @@ export class Sidecar {
     await buckets.create(bucket, parameters, undefined, async () => {
       const record = await backend.buckets.recordBeforeCreate(bucket);
       if (record === undefined) {
-        if (this.#generated.get(bucket) === undefined && backend.hasNoUsers !== true)
+        if (!this.#generated.get(bucket) && backend.hasNoUsers !== true)
           requireUnnamed(bucket, await checks.list([]));
+        this.#unfinished.set(bucket, true);
         return true;
       }
       requireFree(record);
-      if (!this.#isRecordOf(record, parameters)) return true;
+      if (this.#unfinished.get(bucket) || !this.#isRecordOf(record, parameters)) return true;
       // A `bucketOwner` gets its access after the record is written, and before the intent is deleted.
       return userIn(record) !== undefined && (await backend.intents.read(bucket)) !== undefined;
     });
     this.#generated.delete(bucket);
+    this.#unfinished.delete(bucket);
   }
 
-  /** Like `Buckets.delete`, but keeps a bucket that has an owner or contradicts the parameters. */
+  /** Like `Buckets.delete`, but keeps a bucket that has an owner or was created with other parameters. */
   async delete(bucket: string, parameters: Parameters): Promise<void> {
     const { buckets } = await this.connect();
-    await buckets.delete(bucket, ownerIn(parameters), (record) => {
-      const problem = TAG.owner in record ? OWNED : contradiction(record, parameters);
-      if (problem === undefined) return;
-      throw new DriverError("failed-precondition", `${problem}, so it was not deleted`, {
-        advice: "to keep it and finish the deletion, remove the finalizer of the Bucket object",
-      });
-    });
+    await buckets.delete(bucket, ownerIn(parameters), removalCheck("Bucket", bucketIdentity(parameters)));
   }
 
   /** See `Accounts.grantOnce`. */
@@ -80,15 +85,22 @@ export class Sidecar {
     return (await this.connect()).accounts.grantOnce(bucket, account, parameters, requireFree);
   }
 
-  /** Like `Accounts.revoke`, but keeps an account that has an owner. */
-  async revoke(bucket: string, accountId: string, account: string | undefined): Promise<void> {
+  /**
+   * Like `Accounts.revoke`, but keeps an account that has an owner or was granted with other parameters.
+   *
+   * @param account - its name. Absent for an ID of cosi.v1alpha1, whose class has been recreated since the grant.
+   */
+  async revoke(
+    bucket: string,
+    accountId: string,
+    account: string | undefined,
+    parameters: Parameters,
+  ): Promise<void> {
     const { accounts } = await this.connect();
-    await accounts.revoke(bucket, accountId, account, (record) => {
-      if (!(TAG.owner in record)) return;
-      throw new DriverError("failed-precondition", `${OWNED}, so it was not revoked`, {
-        advice: "to keep it and finish the deletion, remove the finalizer of the BucketAccess",
-      });
-    });
+    const expected = new Map(account === undefined ? [] : accessIdentity(parameters));
+    // The request of the grant may have lowered this mode.
+    if (expected.get("accessMode") === "rw") expected.delete("accessMode");
+    await accounts.revoke(bucket, accountId, account, removalCheck("BucketAccess", expected));
   }
 
   /** True for the record that a finished create with these parameters has written. */
@@ -105,14 +117,21 @@ function requireFree(record: Tags): void {
   if (TAG.owner in record) throw new DriverError("already-exists", OWNED, { advice: "use another name" });
 }
 
-/** A static Bucket need not have parameters, so only those that it has are compared. */
-function contradiction(record: Tags, parameters: Parameters): string | undefined {
-  const line = record[TAG.parameters];
-  // `Buckets` decides about a bucket without a record.
-  if (line === undefined) return undefined;
-  const recorded = parseParameters(line);
-  const other = [...bucketIdentity(parameters)].find(([key, value]) => recorded.get(key) !== value);
-  return other && `it was not created with the parameter ${other.join("=")}`;
+/** @param expected - only these parameters are compared, because a static Bucket need not have any. */
+function removalCheck(kind: string, expected: Parameters): RecordCheck {
+  const rejection = (problem: string) =>
+    new DriverError("failed-precondition", `${problem}, so it was kept`, {
+      advice: `to delete only the ${kind} object, remove its finalizer`,
+    });
+  return ({ [TAG.owner]: owner, [TAG.parameters]: line }) => {
+    if (owner !== undefined) throw rejection(OWNED);
+    // The shared checks decide about a bucket or user without a record.
+    if (line === undefined) return;
+    const recorded = parseAccessRecord(line);
+    for (const [key, value] of expected)
+      if (recorded.get(key) !== value)
+        throw rejection(`it was not created with the parameter ${key}=${quote(value)}`);
+  };
 }
 
 /** An account outlives its bucket, and is the only trace of one that was deleted in the store. */

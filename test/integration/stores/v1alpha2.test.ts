@@ -138,6 +138,8 @@ for (const name of STORE_NAMES) {
       await repeat(disabled, "ba-disabled");
       await assertDenied(disabled);
 
+      // This version keeps the record in the policy, so an account with another policy is foreign.
+      if (name === "seaweedfs-4.18") return;
       await sidecar.provision("elsewhere");
       await swapRights(store, restricted, "elsewhere");
       await repeat(restricted, "ba-restricted");

@@ -1,6 +1,5 @@
 import type { Metadata } from "@grpc/grpc-js";
 import {
-  type AuthenticationType,
   AuthenticationType_Type,
   type DriverGrantBucketAccessRequest,
   type DriverGrantBucketAccessResponse,
@@ -16,24 +15,18 @@ import type { Driver } from "../../core/driver";
 import { checkAccountName } from "../../core/names";
 import { type Parameters, checkParameters } from "../../core/parameters";
 import { subjectOf, withoutServiceAccount } from "../../core/trust";
-import { accountRoleName, accountUserName, isAccountName } from "../../core/user-names";
+import { isAccountName } from "../../core/user-names";
 import { roleEntries } from "../role-entries";
 import { withRequestedMode } from "./access-modes";
-import { bucketInfo, checkProtocols, isFromSidecar } from "./fields";
+import { bucketInfo, bucketOf, checkProtocols, idInStore, isFromSidecar, isRole } from "./fields";
 
-type AccessCalls = Pick<
-  ProvisionerServer,
-  "driverGenerateBucketAccessId" | "driverGrantBucketAccess" | "driverRevokeBucketAccess"
->;
+type AccessCalls = Pick<ProvisionerServer, "driverGenerateBucketAccessId" | "driverGrantBucketAccess">;
 
 /**
- * The calls of `Provisioner` that concern accounts. A grant carries only an ID, and the account's record needs the name.
+ * The calls of `Provisioner` that grant access. A grant carries only an ID, and the account's record needs the name.
  * So the ID is the name, unless the caller sends the name as metadata. It is then the ID of cosi.v1alpha1.
  */
 export function accessCalls(driver: Driver, calls: Calls): AccessCalls {
-  const idInStore = (name: string, type: AuthenticationType | undefined) =>
-    (isRole(type) ? accountRoleName : accountUserName)(driver.name, name);
-
   return {
     driverGenerateBucketAccessId: calls.unary({
       rpc: "DriverGenerateBucketAccessId",
@@ -45,7 +38,7 @@ export function accessCalls(driver: Driver, calls: Calls): AccessCalls {
         // The other fields are optional here. Without an ID, the sidecar sends no revoke for a rejected request.
         if (request.buckets.length > 0 && request.protocol && request.authenticationType) readGrant(request);
         if (nameIn(headers) !== undefined)
-          return Promise.resolve({ accountId: idInStore(accountName, request.authenticationType) });
+          return Promise.resolve({ accountId: idInStore(driver, accountName, request.authenticationType) });
         checkNameAsId("account_name", accountName);
         return Promise.resolve({ accountId: accountName });
       },
@@ -62,49 +55,21 @@ export function accessCalls(driver: Driver, calls: Calls): AccessCalls {
         const { bucket, parameters } = readGrant(request);
         const name = nameIn(headers) ?? accountId;
         if (name === accountId) checkNameAsId("account_id", accountId);
-        else if (idInStore(name, authenticationType) !== accountId)
+        else if (idInStore(driver, name, authenticationType) !== accountId)
           throw new DriverError("invalid-argument", `account_id is not the ID of account ${quote(name)}`);
         if (isFromSidecar()) {
           const { key } = await driver.sidecar.grant(bucket, name, parameters);
           return granted(driver, bucket, key, driver.certificates);
         }
         const lineage = succession?.lineageId;
-        if (!isRole(authenticationType))
-          return granted(
-            driver,
-            bucket,
-            (await driver.accounts.grant(bucket, name, parameters, owner, lineage)).key,
-          );
-        const others = withoutServiceAccount(parameters);
-        const grant = await driver.accounts.grantRole(
-          bucket,
-          name,
-          subjectOf(parameters),
-          others,
-          owner,
-          lineage,
-        );
+        if (!isRole(authenticationType)) {
+          const { key } = await driver.accounts.grant(bucket, name, parameters, owner, lineage);
+          return granted(driver, bucket, key);
+        }
+        const [subject, others] = [subjectOf(parameters), withoutServiceAccount(parameters)];
+        const grant = await driver.accounts.grantRole(bucket, name, subject, others, owner, lineage);
         trailers.set(roleMetadata, Buffer.from(JSON.stringify(roleEntries(driver, grant))));
         return granted(driver, bucket, { id: "", secret: "" });
-      },
-    }),
-
-    driverRevokeBucketAccess: calls.unary({
-      rpc: "DriverRevokeBucketAccess",
-      attempt: (request) =>
-        `revoke the access of account ${quote(request.accountId)} to bucket ${quote(bucketOf(request))}`,
-      subject: (request) => ({ bucket: quote(bucketOf(request)), account: quote(request.accountId) }),
-      // A BucketAccess is immutable, so no field for which its grant was rejected may block its deletion.
-      handle: async (request) => {
-        const [bucket, { accountId }] = [bucketOf(request), request];
-        checkRequired("account_id", accountId);
-        checkRequired("buckets.bucket_id", bucket);
-        const name = isAccountName(accountId) ? undefined : accountId;
-        const id = name === undefined ? accountId : idInStore(name, request.authenticationType);
-        await (isFromSidecar()
-          ? driver.sidecar.revoke(bucket, id, name)
-          : driver.accounts.revoke(bucket, id));
-        return {};
       },
     }),
   };
@@ -136,9 +101,7 @@ function readGrant({
     throw new DriverError(
       "out-of-range",
       `buckets has ${buckets.length} entries, but a grant is for one bucket`,
-      {
-        advice: "create one BucketAccess for each claim",
-      },
+      { advice: "create one BucketAccess for each claim" },
     );
   }
   checkRequired("buckets.bucket_id", bucket.bucketId);
@@ -170,14 +133,6 @@ function granted(
     buckets: [{ bucketId, bucketInfo: bucketInfo(driver, bucketId) }],
     credentials: { s3, azure: undefined, gcs: undefined, certificateAuthority },
   };
-}
-
-function bucketOf({ buckets }: { readonly buckets: readonly { readonly bucketId: string }[] }): string {
-  return buckets[0]?.bucketId ?? "";
-}
-
-function isRole(type: AuthenticationType | undefined): boolean {
-  return type?.type === AuthenticationType_Type.SERVICE_ACCOUNT;
 }
 
 function nameIn(headers: Metadata): string | undefined {

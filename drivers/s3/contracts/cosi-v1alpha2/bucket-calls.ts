@@ -7,15 +7,15 @@ import { checkMapSize, checkRequired } from "../../../common/calls/fields";
 import { quote } from "../../../common/text";
 import type { Driver } from "../../core/driver";
 import { checkBucketName } from "../../core/names";
-import { checkParameters, ownerIn } from "../../core/parameters";
+import { checkParameters } from "../../core/parameters";
 import { bucketInfo, checkProtocols, isFromSidecar } from "./fields";
 
 type BucketCalls = Pick<
   ProvisionerServer,
-  "driverGenerateBucketId" | "driverCreateBucket" | "driverGetBucket" | "driverDeleteBucket"
+  "driverGenerateBucketId" | "driverCreateBucket" | "driverGetBucket"
 >;
 
-/** The calls of `Provisioner` that concern buckets. */
+/** The calls of `Provisioner` that create or find a bucket. */
 export function bucketCalls(driver: Driver, calls: Calls): BucketCalls {
   return {
     driverGenerateBucketId: calls.unary({
@@ -51,19 +51,6 @@ export function bucketCalls(driver: Driver, calls: Calls): BucketCalls {
         checkProtocols("protocols", protocols);
         await driver.buckets.whileExists(bucketId, () => Promise.resolve());
         return { bucketInfo: bucketInfo(driver, bucketId) };
-      },
-    }),
-
-    driverDeleteBucket: calls.unary({
-      rpc: "DriverDeleteBucket",
-      attempt: ({ bucketId }) => `delete bucket ${quote(bucketId)}`,
-      subject: ({ bucketId }) => ({ bucket: quote(bucketId) }),
-      // The parameters of a Bucket are immutable, so an invalid one must not block its deletion.
-      handle: async ({ bucketId, parameters }) => {
-        checkRequired("bucket_id", bucketId);
-        if (isFromSidecar()) await driver.sidecar.delete(bucketId, parameters);
-        else await driver.buckets.delete(bucketId, ownerIn(parameters));
-        return {};
       },
     }),
   };

@@ -1,4 +1,6 @@
 import {
+  type AuthenticationType,
+  AuthenticationType_Type,
   type BucketInfo,
   type ObjectProtocol,
   ObjectProtocol_Type,
@@ -7,6 +9,7 @@ import {
 import { OwnerGuard } from "../../../common/calls/owner-guard";
 import { DriverError } from "../../../common/driver-error";
 import type { Driver } from "../../core/driver";
+import { accountRoleName, accountUserName } from "../../core/user-names";
 
 /** True if the running call has none of this package's metadata. A delete has no owner, but names those that it expects. */
 export function isFromSidecar(): boolean {
@@ -27,4 +30,26 @@ export function bucketInfo({ endpoint, region, pathStyle }: Driver, bucketName: 
     azure: undefined,
     gcs: undefined,
   };
+}
+
+/** The bucket of a grant or a revoke. Only a grant for one bucket succeeds. */
+export function bucketOf({
+  buckets,
+}: {
+  readonly buckets: readonly { readonly bucketId: string }[];
+}): string {
+  return buckets[0]?.bucketId ?? "";
+}
+
+export function isRole(type: AuthenticationType | undefined): boolean {
+  return type?.type === AuthenticationType_Type.SERVICE_ACCOUNT;
+}
+
+/** The name of an account's user or role, which is its ID in cosi.v1alpha1. */
+export function idInStore(
+  driver: Pick<Driver, "name">,
+  name: string,
+  type: AuthenticationType | undefined,
+): string {
+  return (isRole(type) ? accountRoleName : accountUserName)(driver.name, name);
 }

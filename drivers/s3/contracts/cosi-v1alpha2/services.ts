@@ -11,12 +11,17 @@ import type { Driver } from "../../core/driver";
 import { driverInfo } from "../driver-info";
 import { accessCalls } from "./access-calls";
 import { bucketCalls } from "./bucket-calls";
+import { removalCalls } from "./removal-calls";
 
 /** The contract `cosi.v1alpha2`. A call without this package's metadata follows the rules of `Sidecar`. */
 export function cosiV1alpha2(driver: Driver, calls: Calls): readonly Service[] {
   const info = { name: driver.name, supportedProtocols: [{ type: ObjectProtocol_Type.S3 }] };
   const identity: IdentityServer = { driverGetInfo: calls.unary(driverInfo(driver, info)) };
-  const provisioner: ProvisionerServer = { ...bucketCalls(driver, calls), ...accessCalls(driver, calls) };
+  const provisioner: ProvisionerServer = {
+    ...bucketCalls(driver, calls),
+    ...accessCalls(driver, calls),
+    ...removalCalls(driver, calls),
+  };
   return [
     { definition: IdentityService, implementation: identity },
     { definition: ProvisionerService, implementation: provisioner },

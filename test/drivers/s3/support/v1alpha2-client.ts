@@ -56,6 +56,7 @@ export class V1alpha2Client {
   constructor(
     endpoint: string,
     private readonly owner?: string,
+    private readonly headers: Params = {},
   ) {
     this.#client = new Client(endpoint, credentials.createInsecure());
   }
@@ -65,9 +66,10 @@ export class V1alpha2Client {
     request: Request,
   ): Promise<Response> {
     const { path, requestSerialize, responseDeserialize } = method;
-    const headers = Metadata.fromHttp2Headers(
-      this.owner === undefined ? {} : { "pulumi-cosi-owner": this.owner },
-    );
+    const headers = Metadata.fromHttp2Headers({
+      ...this.headers,
+      ...(this.owner !== undefined && { "pulumi-cosi-owner": this.owner }),
+    });
     return promised<Response>((done) =>
       this.#client
         .makeUnaryRequest(path, requestSerialize, responseDeserialize, request, headers, done as never)
@@ -135,8 +137,12 @@ export class V1alpha2Client {
     };
   }
 
-  revoke(bucket: string, accountId: string, parameters: Params = {}) {
-    const request = { ...grantRequest(accountId, [], parameters), buckets: [{ bucketId: bucket }] };
+  revoke(bucket: string, accountId: string, parameters: Params = {}, type = AuthenticationType_Type.KEY) {
+    const request = {
+      ...grantRequest(accountId, [], parameters),
+      authenticationType: { type },
+      buckets: [{ bucketId: bucket }],
+    };
     return this.call(ProvisionerService.driverRevokeBucketAccess, request);
   }
 
