@@ -65,7 +65,7 @@ export interface StoreConfig extends BackendConfig, ForwardingConfig {
   readonly profile?: string | undefined;
   /** The tokens that roles trust. @default no roles are granted */
   readonly oidc?: OidcSettings;
-  /** COSI's sidecar calls the driver. It repeats grants, and keeps the Secret of the first one. @default false */
+  /** COSI's sidecar v0.2 calls the driver. It repeats grants, and keeps the Secret of the first one. @default false */
   readonly servesSidecar?: boolean;
 }
 

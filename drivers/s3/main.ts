@@ -23,7 +23,7 @@ const program = {
     S3_DRIVER_BACKEND: "iam, minio, garage, ceph, or s3 for buckets only (default: detected)",
     S3_DRIVER_ADMIN_ENDPOINT: "URL of Garage's admin API",
     S3_DRIVER_ADMIN_TOKEN: "Garage's admin token, instead of access keys",
-    S3_DRIVER_SIDECAR: "true beside COSI's sidecar, which repeats grants (default: false)",
+    S3_DRIVER_SIDECAR: "true beside COSI's sidecar v0.2, which repeats grants (default: false)",
     S3_DRIVER_LOG_LEVEL: "error, info or debug (default: info)",
   },
   manual: "drivers/s3/README.md",
