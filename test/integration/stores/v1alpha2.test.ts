@@ -8,16 +8,13 @@ import { type Administrator, administratorOf } from "../../../tools/local/stores
 import { s3Client } from "../../../tools/local/stores/clients";
 import { garageCall } from "../../../tools/local/stores/garage";
 import { refusal } from "../../drivers/s3/support/driver-client";
-import type { StoreRequest } from "../../drivers/s3/support/fake-store";
+import { isRead } from "../../drivers/s3/support/fake-store";
 import { Mode, V1alpha2Client } from "../../drivers/s3/support/v1alpha2-client";
 import { disable, removeKey, removeRights, swapRights } from "../../support/stores/account-changes";
 import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
 import { assertDenied, assertWorks, inventory, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { type Grant, type StoreDriver, startStoreDriver } from "../../support/stores/store-driver";
-
-const isRead = ({ method, action }: StoreRequest) =>
-  action === undefined ? method === "GET" || method === "HEAD" : /^(Get|List)/.test(action);
 
 for (const name of STORE_NAMES) {
   describe(`cosi.v1alpha2 of the S3 driver on ${name}:`, function () {

@@ -13,6 +13,11 @@ export interface StoreRequest {
   readonly body: string;
 }
 
+/** True for a request that changes nothing, in S3, IAM or an admin API. */
+export function isRead({ method, action }: StoreRequest): boolean {
+  return action === undefined ? method === "GET" || method === "HEAD" : /^(Get|List)/.test(action);
+}
+
 /** A response of a fake store. */
 export interface Answer {
   readonly status: number;
