@@ -12,6 +12,7 @@ import { isResumed } from "../../common/calls/resumption";
 import type { Transfer } from "../../common/calls/transfer";
 import { DriverError, type ErrorKind } from "../../common/driver-error";
 import type { Parameters } from "../../common/parameters";
+import { releaseTime } from "../../common/release-time";
 import { quote } from "../../common/text";
 import { updateExisting } from "../../common/update-existing";
 import { administratorOf, joinRoles } from "./administrator";
@@ -145,7 +146,7 @@ export class Deployments {
     return changing(this.server, this.driver, { verb: "update", deployment: id }, async (session) => {
       const { role } = await this.find(session, id);
       if (role?.record === undefined || !this.#isManaged(id, role)) return false;
-      const named = { ...role.record, resource: resource ?? role.record.resource };
+      const named = { ...role.record, resource: resource ?? role.record.resource, releasedAt: releaseTime() };
       await writeDeploymentRecord(session, withPolicy(named, policy));
       return true;
     });

@@ -26,6 +26,8 @@ export interface DeploymentRecord {
   readonly origin?: string | undefined;
   /** With `Released`: the `resourceDigest` of the resource that was removed. */
   readonly resource?: string | undefined;
+  /** With `Released`: when that happened. Absent up to 0.12.0. */
+  readonly releasedAt?: string | undefined;
 }
 
 /** Stored on an account's role. */
@@ -78,9 +80,9 @@ export async function writeDeploymentRecord(session: Session, record: Deployment
   await session.query(sql`COMMENT ON ROLE ${identifier(owner)} IS ${literal(formatRecord(record))}`);
 }
 
-/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource. */
+/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource and the time of the release. */
 export function withPolicy(record: DeploymentRecord, policy: string | undefined): DeploymentRecord {
-  return { ...record, policy, resource: policy === "Released" ? record.resource : undefined };
+  return { ...record, policy, ...(policy !== "Released" && { resource: undefined, releasedAt: undefined }) };
 }
 
 /** True if the comment of a role is a driver's record of any kind. */
@@ -95,8 +97,11 @@ export function parseDeploymentRecord(comment: string): DeploymentRecord | undef
   const origin = typeof found["origin"] === "string" && { origin: found["origin"] };
   const policy = typeof found["policy"] === "string" && { policy: found["policy"] };
   const resource = typeof found["resource"] === "string" && { resource: found["resource"] };
+  const releasedAt = typeof found["releasedAt"] === "string" && { releasedAt: found["releasedAt"] };
   const complete = found["complete"] === true;
-  return common && { kind: "deployment", ...common, complete, ...policy, ...origin, ...resource };
+  return (
+    common && { kind: "deployment", ...common, complete, ...policy, ...origin, ...resource, ...releasedAt }
+  );
 }
 
 export function parseAccountRecord(comment: string): AccountRecord | undefined {

@@ -53,6 +53,7 @@ import {
   withUser,
   withoutTag,
 } from "./tags";
+import { releaseTime } from "../../common/release-time";
 import { quote } from "../../common/text";
 
 /** The store may have created the bucket despite these errors. */
@@ -154,7 +155,7 @@ export class Buckets {
       await requireSettled(backend, id, record);
       if (record[TAG.driver] !== this.driver) return false;
       const named = resource === undefined ? record : { ...record, [TAG.resource]: resource };
-      await backend.buckets.setRecord(id, withPolicy(named, policy));
+      await backend.buckets.setRecord(id, withPolicy({ ...named, [TAG.releasedAt]: releaseTime() }, policy));
       if ((await backend.buckets.recordOf(id))?.[TAG.policy] === policy) return true;
       throw new DriverError("unavailable", "the store does not return the new policy yet", {
         advice: "try again",

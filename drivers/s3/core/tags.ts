@@ -34,6 +34,8 @@ export const TAG = {
   policy: "cosi-deletion-policy",
   /** On released buckets: the `resourceDigest` of the resource that was removed. */
   resource: "cosi-resource",
+  /** On released buckets: when that happened. */
+  releasedAt: "cosi-released-at",
   /** On buckets that were created with their record: the create has not finished. */
   incomplete: "cosi-incomplete",
   /** On buckets: the options of Block Public Access that `publicRead` has turned off. It shows no ownership. */
@@ -78,9 +80,9 @@ export function originTag(origin = currentOrigin()): Tags {
   return origin === "" ? {} : { [TAG.origin]: origin };
 }
 
-/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource. */
+/** Sets or removes the deletion policy. Only `Released` keeps the digest of a resource and the time of the release. */
 export function withPolicy(tags: Tags, policy: string | undefined): Tags {
-  const others = policy === "Released" ? tags : withoutTag(tags, TAG.resource);
+  const others = policy === "Released" ? tags : [TAG.resource, TAG.releasedAt].reduce(withoutTag, tags);
   return policy === undefined ? withoutTag(others, TAG.policy) : { ...others, [TAG.policy]: policy };
 }
 

@@ -220,6 +220,7 @@ function flatten(path: string, value: unknown): string[] {
 const releaseTags = {
   ',"cosi-deletion-policy":"Released"': "0.4.0",
   ',"cosi-resource":"[0-9a-f]{32}"': "0.13.0",
+  ',"cosi-released-at":"[^"]+"': "0.13.0",
 };
 
 /** Garage's record is part of a key's name. @param tags Patterns of its members. */

@@ -17,6 +17,7 @@ describe("the record of a transferred database", () => {
     policy: "Released",
     origin: "project=shop/stack=pr-1/name=orders",
     resource: "abc",
+    releasedAt: "2027-01-08T12:00:00Z",
   };
   const origin = "project=cleanup/stack=main/name=old";
 

@@ -9,8 +9,10 @@ describe("the ownership record at a store's limit of tags [DATA-016]", () => {
     "cosi-deletion-policy": "Retain",
   });
 
-  it("first loses its origin", () => {
-    assert.deepEqual(withFewerTags({ ...record(""), "cosi-origin": "shop" }), record(""));
+  it("first loses the time of its release, and then its origin", () => {
+    const tags = { ...record(""), "cosi-origin": "shop" };
+    assert.deepEqual(withFewerTags({ ...tags, "cosi-released-at": "2027-01-08T12:00:00Z" }), tags);
+    assert.deepEqual(withFewerTags(tags), record(""));
   });
 
   for (const [parameters, stored] of [
