@@ -20,7 +20,7 @@ const commands: readonly Listing[] = [
   { name: "import-claims", summary: "Generate a program that adopts a cluster's existing claims" },
   {
     name: "inventory",
-    summary: "List a store's buckets and accounts, or generate a program that adopts buckets",
+    summary: "List buckets, databases and their accounts, or adopt buckets",
   },
   {
     name: "repair-provider",

@@ -37,6 +37,7 @@ const consumers = {
   // Reads a store as the bundled driver does, validates the settings that it generates, and reads a cluster's claims.
   "cli/inventory": [
     "drivers/common",
+    "drivers/postgres",
     "drivers/s3",
     ...provider(
       "driver",

@@ -11,6 +11,10 @@ export interface InventoryArguments {
   readonly cluster: ClusterInputs;
   /** Selects a Driver of the states. */
   readonly driver: string | undefined;
+  /** Lists only the PostgreSQL server of the shell's variables. */
+  readonly postgres?: boolean;
+  /** The pattern of `--origin`. */
+  readonly origin?: string | undefined;
   readonly json: boolean;
   /** Set with `--claims`: the flags that name the cluster. */
   readonly claims?: ClusterChoice | undefined;
@@ -22,6 +26,8 @@ const flags = {
   state: { type: "string", multiple: true },
   stack: { type: "string", short: "s" },
   driver: { type: "string" },
+  postgres: { type: "boolean", default: false },
+  origin: { type: "string" },
   json: { type: "boolean", default: false },
   claims: { type: "boolean", default: false },
   adopt: { type: "string", multiple: true },
@@ -48,7 +54,7 @@ export function readInventoryArguments(
     }
     if (token.value !== undefined) list?.add(token.value);
   }
-  const { stack, driver, json, out: folder } = values;
+  const { stack, driver, postgres, origin, json, out: folder } = values;
   if (stack !== undefined && states.size > 0) throw new UsageError("Pass either --stack or --state.");
   const cluster = readClusterFlags(values);
   const claims = values.claims ? readClusterChoice(values) : undefined;
@@ -62,20 +68,28 @@ export function readInventoryArguments(
     throw new UsageError("--kubeconfig and --context must not be empty.");
   if (driver !== undefined && (values.service ?? values.secret) !== undefined)
     throw new UsageError("--driver cannot be used with --service or --secret.");
-  if (names.size === 0) {
-    if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
-    return { help: false, states: [...states], stack, cluster, driver, json, claims, adopt: undefined };
-  }
-  if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
-  if (json) throw new UsageError("--json cannot be used with --adopt.");
-  if (claims) throw new UsageError("--claims cannot be used with --adopt.");
-  return {
+  if (postgres && ((driver ?? claims ?? values.service ?? values.secret) !== undefined || names.size > 0))
+    throw new UsageError(
+      "--postgres cannot be used with --driver, --claims, --adopt, --service or --secret.",
+    );
+  const common = {
     help: false,
     states: [...states],
     stack,
     cluster,
     driver,
+    postgres,
+    origin,
     json,
-    adopt: { names: [...names], folder },
-  };
+    claims,
+  } as const;
+  if (names.size === 0) {
+    if (folder !== undefined) throw new UsageError("--out requires --adopt with the names of the buckets.");
+    return { ...common, adopt: undefined };
+  }
+  if (!folder) throw new UsageError("--adopt requires --out, for example --out adopted.");
+  if (json) throw new UsageError("--json cannot be used with --adopt.");
+  if (claims) throw new UsageError("--claims cannot be used with --adopt.");
+  if (origin !== undefined) throw new UsageError("--origin cannot be used with --adopt.");
+  return { ...common, adopt: { names: [...names], folder } };
 }

@@ -1,26 +1,32 @@
-import type { Command } from "../command";
+import type { StackConfig } from "../../provider/kubernetes/cluster-pool";
+import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { readClusterConfig } from "../exported-state";
-import { limitsText, maxStackMiB } from "../input";
+import { InputError, limitsText, maxStackMiB } from "../input";
 import { oneLine, printable } from "../printable";
 import { adoptBuckets } from "./adopt";
-import { readInventoryArguments } from "./arguments";
-import { withClusterStore } from "./cluster";
+import { readInventoryArguments, type InventoryArguments } from "./arguments";
+import { withClusterStore, type ClusterInputs } from "./cluster";
 import { readCluster } from "./cluster-objects";
-import { list } from "./list";
+import { list, type Listing } from "./list";
+import { listServers } from "./list-servers";
+import { originFilter } from "./origin-filter";
 import { readStates } from "./read-states";
+import { selectSources, skippedDrivers } from "./server-drivers";
 import { publicInputs, requireStoreAddress, selectDriver } from "./stack-driver";
-import { withStore } from "./store";
+import type { States } from "./states";
+import { withStore, type OpenStore } from "./store";
 
-const help = `Usage: pulumi-cosi inventory [--stack <name> | --state <file>...] [--claims] [--json]
+const help = `Usage: pulumi-cosi inventory [--stack <name> | --state <file>...] [--origin <pattern>] [--claims] [--json]
        pulumi-cosi inventory --adopt <bucket>... --out <folder>
 
-List the buckets and accounts of an S3 store, or generate a program that adopts buckets.
-It changes no bucket or account and prints no secrets. In a project's folder, it reads the
-stack's state from Pulumi.
+List the buckets and accounts of an S3 store and the databases and logins of PostgreSQL
+servers, or generate a program that adopts buckets. It changes none of them and prints no
+secrets. In a project's folder, it reads the stack's state from Pulumi.
 
 Examples:
   pulumi-cosi inventory
+  pulumi-cosi inventory --origin 'shop/pr-*'
   pulumi-cosi inventory --claims
   pulumi-cosi inventory --state dev.json prod.json --json
   pulumi-cosi inventory --adopt photos logs --out adopted
@@ -28,7 +34,11 @@ Examples:
 Options:
   --stack <name>        The stack (default: the current one)
   --state <file>...     Output of pulumi stack export, or - for standard input
-  --driver <name>       The Driver whose store to list, if the states use several
+  --driver <name>       List only the store or server of this Driver
+  --postgres            List only the server of PGHOST, PGUSER, PGPASSWORD and the other
+                        variables of deployment-driver-postgres
+  --origin <pattern>    List only what <project> or <project>/<stack> has created or manages.
+                        * stands for any text
   --claims              Also read the claims and accesses of the stack's cluster, or of the
                         one that --kubeconfig or --context names. Show each bucket's class,
                         size and quota, and each key's rights on its first bucket
@@ -49,6 +59,7 @@ Further statuses with --claims:
   unclaimed     Created by this driver for no stack, and used by nothing in that cluster
                 or in the given states. Another cluster may still use it
 
+Each server comes from a Driver with postgres.
 The store and the source of its credentials come from the states' Driver with s3.
 Without one, or if S3_DRIVER_S3_ENDPOINT is set, the variables of cosi-driver-s3 apply:
   S3_DRIVER_S3_ENDPOINT                            The store's address. Omit it for Amazon S3
@@ -76,34 +87,90 @@ export const command: Command = {
       terminal.out(help);
       return exitCodes.ok;
     }
+    const filter = originFilter(options.origin);
     const states = await readStates(options, terminal);
     const warn = (text: string) => {
       terminal.err(`warning: ${printable(oneLine(text))}\n`);
     };
     states.warnings.forEach(warn);
-    const driver = selectDriver(states.drivers, options, terminal.environment);
-    if (driver === undefined) requireStoreAddress(options, terminal.environment);
-    const cluster = driver ? publicInputs(driver) : options.cluster;
-    const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
-    const needsConfig = states.isFromPulumi && (usesCluster || options.claims !== undefined);
-    const config = needsConfig ? await readClusterConfig(options.stack, terminal) : {};
-    const { claims } = options;
-    const readClaims = claims && (() => readCluster(claims, states, config, warn));
-    return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
-      withStore(environment, terminal.interrupt, warn, async (store) => {
-        if (options.adopt === undefined)
-          return list(store, states, { json: options.json, readClaims }, terminal, warn);
-        terminal.out(
-          await adoptBuckets(
-            store,
-            states,
-            { ...options.adopt, cluster },
-            { ...terminal, environment },
-            warn,
-          ),
-        );
-        return exitCodes.ok;
-      }),
+    const { hasStore, servers } = selectSources(states, options, terminal.environment);
+    const run: Run = { options, states, terminal, warn };
+    const { adopt, claims } = options;
+    if (adopt !== undefined) {
+      const summary = await inStore(run, ({ store, cluster, environment }) =>
+        adoptBuckets(store, states, { ...adopt, cluster }, { ...terminal, environment }, warn),
+      );
+      terminal.out(summary);
+      return exitCodes.ok;
+    }
+
+    const listStore = async ({ store, config, isGiven }: ConnectedStore) => {
+      const readClaims = claims && (() => readCluster(claims, states, config, warn));
+      const listing = await list(store, states, { filter, readClaims }, terminal, warn);
+      return { ...listing, givenAddress: isGiven ? store.address : undefined };
+    };
+    const ofStore = hasStore ? await inStore(run, listStore) : undefined;
+    const ofServers = await listServers(
+      servers,
+      states,
+      { filter, readConfig: () => configOf(run) },
+      terminal,
     );
+    const skipped = skippedDrivers(states, options, ofStore?.givenAddress);
+    return print(ofStore ? [ofStore, ofServers] : [ofServers], skipped, run);
   },
 };
+
+interface Run {
+  readonly options: InventoryArguments;
+  readonly states: States;
+  readonly terminal: Terminal;
+  readonly warn: (text: string) => void;
+}
+
+interface ConnectedStore {
+  readonly store: OpenStore;
+  readonly cluster: ClusterInputs;
+  readonly config: StackConfig;
+  readonly environment: Terminal["environment"];
+  /** The flags or the variables have selected it, and no Driver. */
+  readonly isGiven: boolean;
+}
+
+/** Runs a task with the S3 store that the states, the flags or the variables select. */
+async function inStore<T>(run: Run, task: (connected: ConnectedStore) => Promise<T>): Promise<T> {
+  const { options, states, terminal, warn } = run;
+  const driver = selectDriver(states.drivers, options, terminal.environment);
+  if (driver === undefined) requireStoreAddress(options, terminal.environment);
+  const cluster = driver ? publicInputs(driver) : options.cluster;
+  const usesCluster = (driver?.s3.service ?? driver?.s3.credentialsFromSecret) !== undefined;
+  const config = usesCluster || options.claims !== undefined ? await configOf(run) : {};
+  return withClusterStore(cluster, driver && { ...driver, config }, terminal, (environment) =>
+    withStore(environment, terminal.interrupt, warn, (store) =>
+      task({ store, cluster, config, environment, isGiven: driver === undefined }),
+    ),
+  );
+}
+
+async function configOf({ options, states, terminal }: Run): Promise<StackConfig> {
+  return states.isFromPulumi ? readClusterConfig(options.stack, terminal) : {};
+}
+
+/** @returns the exit code. @throws InputError if nothing could be listed. */
+function print(
+  listings: readonly Listing[],
+  skipped: readonly string[],
+  { options, terminal, warn }: Run,
+): number {
+  const incomplete = listings.flatMap((listing) => listing.incomplete);
+  const sections = listings.flatMap((listing) => listing.sections);
+  if (sections.length === 0) throw new InputError(incomplete.join("\n"));
+  [...incomplete, ...skipped].forEach(warn);
+  const json = Object.fromEntries(listings.flatMap((listing) => Object.entries(listing.json)));
+  terminal.out(
+    options.json
+      ? `${JSON.stringify({ ...json, incomplete, skipped }, undefined, 2)}\n`
+      : sections.join("\n"),
+  );
+  return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
+}

@@ -1,16 +1,25 @@
 import type { Terminal } from "../command";
-import { exitCodes } from "../exit-codes";
 import { wrapped } from "../status/layout";
 import { Claims } from "./claims";
 import type { ReadCluster } from "./cluster-objects";
 import { diagnose, rightsOf } from "./diagnosis";
+import type { EntryFilter } from "./origin-filter";
 import type { States } from "./states";
 import { classifyAccount, classifyBucket, type InventoryEntry } from "./status";
 import { type OpenStore, type Scan, scanAccounts, scanBuckets } from "./store";
 import { problemLines, renderTable } from "./table";
 
+/** A part of the command's output. */
+export interface Listing {
+  readonly json: object;
+  /** The same as text. Each ends with a line break. */
+  readonly sections: readonly string[];
+  /** Why entries may be missing. */
+  readonly incomplete: readonly string[];
+}
+
 interface ListOptions {
-  readonly json: boolean;
+  readonly filter: EntryFilter;
   /** Set with `--claims`. */
   readonly readClaims: (() => Promise<ReadCluster>) | undefined;
 }
@@ -21,14 +30,14 @@ interface Report {
   readonly accounts: readonly InventoryEntry[];
 }
 
-/** Prints the buckets and accounts of a store. @returns the exit code. */
+/** Lists the buckets and accounts of a store. */
 export async function list(
   store: OpenStore,
   states: States,
-  { json, readClaims }: ListOptions,
+  { filter, readClaims }: ListOptions,
   terminal: Terminal,
   warn: (text: string) => void,
-): Promise<number> {
+): Promise<Listing> {
   const scans = {
     buckets: await scanBuckets(store, terminal),
     accounts: await scanAccounts(store, terminal),
@@ -65,7 +74,6 @@ export async function list(
   const problems = new Set(decided?.undecided.flatMap((entry) => holders?.get(entry)?.problem ?? []));
   for (const problem of problems)
     incomplete.push(`A bucket whose keys are unknown is listed as foreign instead of unclaimed: ${problem}.`);
-  incomplete.forEach(warn);
   diagnosis?.warnings.forEach(warn);
   if (claims && !hasAllAccounts)
     warn("No bucket is reported as unclaimed, because an account that is not listed may use it.");
@@ -80,24 +88,19 @@ export async function list(
 
   const report = {
     ...(cluster && { cluster: { server: cluster.server, uid: cluster.uid } }),
-    buckets,
-    accounts,
+    buckets: buckets.filter(filter),
+    accounts: accounts.filter(filter),
   };
-  terminal.out(
-    json
-      ? `${JSON.stringify({ store: store.address, ...report, incomplete }, undefined, 2)}\n`
-      : render(report, terminal),
-  );
-  return incomplete.length === 0 ? exitCodes.ok : exitCodes.incomplete;
+  return { json: { store: store.address, ...report }, sections: render(report, terminal), incomplete };
 }
 
-function render({ cluster, buckets, accounts }: Report, { screen }: Terminal): string {
+function render({ cluster, buckets, accounts }: Report, { screen }: Terminal): string[] {
   const hasClaims = cluster !== undefined;
   const tables = [
     renderTable("bucket", buckets, screen, hasClaims),
     renderTable("account", accounts, screen, hasClaims),
   ];
-  if (cluster === undefined) return tables.join("\n");
+  if (cluster === undefined) return tables;
   const uid = cluster.uid === null ? "" : ` (kube-system UID ${cluster.uid})`;
   const hasUnclaimed = [...buckets, ...accounts].some(({ status }) => status === "unclaimed");
   const caution =
@@ -107,5 +110,5 @@ function render({ cluster, buckets, accounts }: Report, { screen }: Terminal): s
     `The claims were read from the cluster ${cluster.server}${uid}.`,
     ...(hasUnclaimed ? [caution] : []),
   ];
-  return [...tables, `${lines.flatMap((line) => wrapped(line, screen)).join("\n")}\n`].join("\n");
+  return [...tables, `${lines.flatMap((line) => wrapped(line, screen)).join("\n")}\n`];
 }

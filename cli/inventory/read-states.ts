@@ -24,13 +24,22 @@ export async function readStates(options: InventoryArguments, terminal: Terminal
     if (claims) return await exported([...stackArguments(stack), "--show-secrets"], terminal);
     const encrypted = await exported(stackArguments(stack), terminal);
     // Decrypting needs the stack's passphrase or key, which most stacks can do without.
-    return encrypted.needsSecrets
-      ? await exported([...stackArguments(stack), "--show-secrets"], terminal)
-      : encrypted;
+    const decrypted = () => exported([...stackArguments(stack), "--show-secrets"], terminal);
+    if (encrypted.needsSecrets) return await decrypted();
+    if (!encrypted.serversNeedSecrets || options.adopt !== undefined) return encrypted;
+    return await decrypted().catch((error: unknown) => {
+      if (!(error instanceof InputError)) throw error;
+      encrypted.warnings.push(
+        `The stack's secrets are not available. ${error.message.replaceAll("\n", " ")}`,
+      );
+      return encrypted;
+    });
   } catch (error) {
     const { environment } = terminal;
     const hasStore =
-      isStoreGiven(options, environment) || optional(environment, s3Variables.region) !== undefined;
+      options.postgres === true ||
+      isStoreGiven(options, environment) ||
+      optional(environment, s3Variables.region) !== undefined;
     if (!(error instanceof InputError) || !hasStore || (stack ?? driver ?? claims) !== undefined) throw error;
     states.warnings.push(`No state is compared with the store. ${error.message.replaceAll("\n", " ")}`);
     return states;

@@ -8,7 +8,7 @@ import { UsageError } from "../usage-error";
 import type { InventoryArguments } from "./arguments";
 import type { ClusterInputs } from "./cluster";
 
-/** A Driver with the input `s3`, as a state has it. */
+/** A Driver as a state has it. */
 export interface StoredDriver {
   /** `<project>/<stack>/<name>` */
   readonly path: string;
@@ -19,6 +19,11 @@ export interface StackDriver {
   readonly s3: S3Settings;
   readonly environment: Environment;
   readonly config?: StackConfig;
+}
+
+/** True if `--driver` selects the Driver, or is absent. */
+export function isNamed({ path }: StoredDriver, name: string | undefined): boolean {
+  return name === undefined || `/${path}`.endsWith(`/${name}`);
 }
 
 /** True if a flag or a variable names the store or its Secret. */
@@ -40,7 +45,7 @@ export function requireStoreAddress({ cluster }: InventoryArguments, shell: Envi
   throw new UsageError(
     `The store's address is unknown, because no state has a Driver with s3, as after pulumi destroy. Set ${endpoint} ` +
       "to it, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY to the administrator's key. " +
-      "See --help for Garage, Amazon S3 and a store inside a cluster.",
+      "See --help for Garage, Amazon S3, a store inside a cluster, and PostgreSQL.",
   );
 }
 
@@ -57,7 +62,7 @@ export function selectDriver(
     drivers.some(({ properties: { s3 } }) => !isHidden(s3) && !hasAddress(s3));
   if (name === undefined && (isStoreGiven(options, shell) || isAmazon || drivers.length === 0))
     return undefined;
-  const matches = drivers.filter(({ path }) => name === undefined || `/${path}`.endsWith(`/${name}`));
+  const matches = drivers.filter((driver) => isNamed(driver, name));
   const choices = drivers.map(({ path }) => path).join(", ") || "none";
   const [first] = matches;
   if (first === undefined)

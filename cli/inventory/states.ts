@@ -12,18 +12,21 @@ import { containsHidden, hiddenOrValue, isHidden, knownProperties, readable } fr
 import { originOf } from "../../provider/contracts/origin";
 import type { ClusterChoice } from "./cluster-objects";
 import { Index } from "./name-index";
+import { hasEncryptedSettings, startsPostgresDriver } from "./server-drivers";
 import type { StoredDriver } from "./stack-driver";
 
-/** A resource that refers to a bucket or an account. */
+/** A resource that refers to a bucket, a database or an account. */
 export interface StateResource {
   readonly urn: string;
   /** The store must have recorded one of these. Undefined for an adopted resource, or if the state hides them. */
   readonly owners: readonly string[] | undefined;
   /** When the account was replaced, if it has a waiting key. */
   readonly replacedAt?: string | undefined;
+  /** The seed of its Driver. */
+  readonly seed?: string | undefined;
 }
 
-/** The buckets, accounts and owners of the given states. */
+/** The buckets, databases, accounts and owners of the given states. */
 export class States {
   /** By bucket name. */
   readonly buckets = new Index<StateResource>();
@@ -35,15 +38,26 @@ export class States {
   readonly bucketAccounts = new Index<StateResource>();
   /** By bucket name: the accesses that have rights on it. */
   readonly grantedBuckets = new Index<StateResource>();
+  /** By database name. */
+  readonly databases = new Index<StateResource>();
+  /** By role name, and by the account name of the grant. */
+  readonly logins = new Index<StateResource>();
   /** The clusters of the stacks' Kubernetes objects, by the UID of `kube-system`. */
   readonly clusters = new Map<string, ClusterChoice>();
   /** The `project/stack` of each owner. */
   readonly owners = new Map<string, string>();
+  /** The Drivers with `s3`. */
   readonly drivers: StoredDriver[] = [];
+  /** The Drivers that start the PostgreSQL driver. */
+  readonly serverDrivers: StoredDriver[] = [];
+  /** The Drivers whose state does not say how to reach their store. */
+  readonly otherDrivers: StoredDriver[] = [];
   readonly warnings: string[] = [];
   /** An encrypted value identifies a resource or configures a store. */
   needsSecrets = false;
-  /** An encrypted value identifies a resource, so a state may use more than the indexes show. */
+  /** The same for a database, a login or a server. The buckets can be listed without it. */
+  serversNeedSecrets = false;
+  /** An encrypted value identifies a bucket or its account, so a state may use more than the indexes show. */
   hidesResources = false;
   /** The command has exported the state itself, so it can also read the stack's configuration. */
   isFromPulumi = false;
@@ -56,12 +70,13 @@ export class States {
   add(text: string, source: string): void {
     const resources = Object.values(resourcesIn(text, source)).flat().map(withoutSecretWrappers);
     const hidden = resources.filter((resource) => !this.#addResource(resource));
-    this.hidesResources ||= hidden.length > 0;
+    this.hidesResources ||= hidden.some((resource) => !isOfDatabase(resource));
     this.needsSecrets ||=
-      hidden.length > 0 || this.drivers.some(({ properties }) => containsHidden(properties["s3"]));
+      this.hidesResources || this.drivers.some(({ properties }) => containsHidden(properties["s3"]));
+    this.serversNeedSecrets ||= hidden.some(isOfDatabase) || this.serverDrivers.some(hasEncryptedSettings);
     if (resources.length === 0) {
       this.warnings.push(
-        `${source} has no resources. Buckets that a destroyed stack retained are listed as other-stack.`,
+        `${source} has no resources. Data that a destroyed stack retained is listed as other-stack.`,
       );
     } else if (hidden.length > 0) {
       this.warnings.push(
@@ -76,7 +91,7 @@ export class States {
     const urn = String(resource["urn"]);
     const type = typeOfUrn(urn);
     const descriptor = resourceTypes.get(type);
-    if (descriptor === undefined || typeName(type).startsWith("Deployment")) return true;
+    if (descriptor === undefined) return true;
     const state = readState(resource, type);
     const properties = knownProperties(state);
     const at = (path: string) => hiddenOrValue(properties, path);
@@ -89,12 +104,16 @@ export class States {
     const source = stackId ?? seed;
     const owner = source === undefined ? undefined : ownerOf({ seed: source });
     if (owner !== undefined) this.owners.set(owner, `${project}/${stack}`);
-    if (typeName(type) === "Driver" && at("s3") !== undefined)
-      this.drivers.push({ path: `${project}/${stack}/${nameOfUrn(urn)}`, properties });
+    if (typeName(type) === "Driver") {
+      const others = startsPostgresDriver(properties) ? this.serverDrivers : this.otherDrivers;
+      const path = `${project}/${stack}/${nameOfUrn(urn)}`;
+      (at("s3") === undefined ? others : this.drivers).push({ path, properties });
+    }
     // A Driver's cluster is that of its store, which need not have the claims.
     const [clusterUid] = texts("objects.kubernetes.clusterUid", "kubernetes.clusterUid", "clusterUid");
     if (
       typeName(type) !== "Driver" &&
+      !isOfDatabase(resource) &&
       clusterUid !== undefined &&
       !isServerId(clusterUid) &&
       !this.clusters.has(clusterUid)
@@ -108,13 +127,18 @@ export class States {
       descriptor.controlled !== undefined ||
       at("adopted") === true ||
       at("existingAccount") !== undefined ||
-      (at("existingBucketId") !== undefined && at("takeOwnershipFrom") === undefined);
+      ((at("existingBucketId") ?? at("existingDeploymentId")) !== undefined &&
+        at("takeOwnershipFrom") === undefined);
     // A resource that was moved from another stack keeps that owner in the store.
     const former: unknown[] = [at("__formerOwners")].flat();
     const owners = owner === undefined ? undefined : [owner, ...former.flatMap((one) => readable(one) ?? [])];
-    const entry = { urn, owners: isAdopted ? undefined : owners };
+    const entry = { urn, owners: isAdopted ? undefined : owners, seed: texts("driver.seed")[0] };
     // The resource id of a bucket or an access is the name that was sent to the driver.
     const sent = descriptor.controlled === undefined ? (readable(state.id) ?? texts("name")[0]) : undefined;
+    if (descriptor.manages === "data" && isOfDatabase(resource)) {
+      this.databases.add(texts("deploymentId")[0] ?? sent, entry);
+      return !isHidden(at("driver"));
+    }
     if (descriptor.manages === "data") {
       const name = texts("bucketId", "bucketName")[0] ?? sent;
       this.buckets.add(name, entry);
@@ -128,6 +152,10 @@ export class States {
     );
     for (const name of [bucketId, ...additional]) this.grantedBuckets.add(name, entry);
     const addAccount = (id: string | undefined, name: string | undefined, owned: StateResource) => {
+      if (isOfDatabase(resource)) {
+        for (const each of new Set([id, name])) this.logins.add(each, owned);
+        return;
+      }
       this.users.add(id && plainUserName(id), owned);
       this.grants.add(name, owned);
       if (name !== undefined && bucketId !== undefined) this.grants.add(accountNameOf(bucketId, name), owned);
@@ -138,4 +166,8 @@ export class States {
     if (isHidden(at("driver")) || isHidden(at("retiredAccounts"))) return false;
     return sent !== undefined || !isHidden(at("accountId"));
   }
+}
+
+function isOfDatabase({ urn }: Readonly<Record<string, unknown>>): boolean {
+  return typeName(typeOfUrn(String(urn))).startsWith("Deployment");
 }

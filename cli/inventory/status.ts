@@ -1,4 +1,5 @@
-import { TAG } from "../../drivers/s3/core/tags";
+import type { OwnedRecord } from "../../drivers/common/calls/transfer";
+import { resumableRecord, TAG } from "../../drivers/s3/core/tags";
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import type { Quota } from "../../provider/contracts/extension/quota";
 import type { StateResource, States } from "./states";
@@ -29,7 +30,7 @@ export interface ClusterObject {
   readonly boundTo?: string | undefined;
 }
 
-/** A bucket or an account in the output. Absent values are omitted. */
+/** A bucket, a database or an account in the output. Absent values are omitted. */
 export interface InventoryEntry {
   readonly name: string;
   readonly status: Status;
@@ -47,6 +48,18 @@ export interface InventoryEntry {
   readonly driver?: string | undefined;
   /** The bucket that an account was granted for. */
   readonly bucket?: string | undefined;
+  /** The database that a login was granted for. */
+  readonly database?: string | undefined;
+  /** The role that a login of an `existingDatabase` acts as. */
+  readonly existingRole?: string | undefined;
+  /** The `<host>:<port>` of a database or a login. */
+  readonly server?: string;
+  /** The roles that are left of a database which the server does not have. */
+  readonly remainingRoles?: readonly string[] | undefined;
+  /** Its owner has removed the resource and retained the data. It may still be in use. */
+  readonly released?: true | undefined;
+  /** When it was released. Absent if 0.12.0 or an earlier version released it. */
+  readonly releasedAt?: string | undefined;
   /** The other global aliases of a Garage bucket. */
   readonly aliases?: readonly string[] | undefined;
   /** The ID of a Garage bucket whose `name` is not one of its global aliases. */
@@ -57,7 +70,7 @@ export interface InventoryEntry {
   readonly claims?: readonly ClusterObject[];
   /** With `--claims`: the Bucket and ObjectBucket objects that stand for a bucket. */
   readonly bucketObjects?: readonly ClusterObject[];
-  /** For a bucket that is `in-use`: the name of an account, or the URN of an access, that has rights on it. */
+  /** For a bucket that is `in-use`, or a foreign database: the name of an account, or the URN of an access, that has rights on it. */
   readonly usedBy?: string;
   /** With `--claims`: the size of a bucket, if the store reports it. */
   readonly bytes?: number | undefined;
@@ -93,7 +106,7 @@ export function classifyBucket(
     ...states.buckets.get(name).filter((resource) => owns(resource, bucket)),
     ...(aliases ?? []).flatMap(usersOf),
   ];
-  return { ...classify(bucket, resources, states), aliases, id };
+  return { ...classify(recordedOf(bucket), resources, states), aliases, id };
 }
 
 export function classifyAccount(account: StoredEntry, states: States): InventoryEntry {
@@ -104,23 +117,37 @@ export function classifyAccount(account: StoredEntry, states: States): Inventory
     ...states.grants.get(record[TAG.account]),
     ...states.bucketAccounts.get(bucket).filter(({ owners }) => owners?.includes(record[TAG.owner] ?? "")),
   ];
-  return { ...classify(account, resources, states), bucket };
+  return { ...classify(recordedOf(account), resources, states), bucket };
 }
 
-function classify(
-  { name, record, problem }: StoredEntry,
+/** An entry of a store or a server, with the fields of its ownership record. */
+interface Recorded extends OwnedRecord, Pick<InventoryEntry, "name" | "problem" | "releasedAt"> {}
+
+function recordedOf({ name, record, problem }: StoredEntry): Recorded {
+  return {
+    ...resumableRecord(record),
+    name,
+    problem,
+    driver: record[TAG.driver],
+    releasedAt: record[TAG.releasedAt],
+  };
+}
+
+/** @param resources Those of the states that refer to the entry's name. */
+export function classify(
+  { name, problem, owner, driver, origin, policy, releasedAt }: Recorded,
   resources: readonly StateResource[],
   states: States,
 ): InventoryEntry {
-  const owner = record[TAG.owner];
   const stack = owner === undefined ? undefined : states.owners.get(owner);
   const isOtherStack = owner !== undefined && stack === undefined;
   // If another stack owns it, ours is in another store, or was transferred to that stack.
   const candidates = resources.filter(({ owners }) => !isOtherStack || (owners?.includes(owner) ?? true));
-  const resource = candidates.find(({ owners }) => owners !== undefined) ?? candidates[0];
+  const resource =
+    candidates.find(({ owners }) => owners?.includes(owner ?? "")) ??
+    candidates.find(({ owners }) => owners !== undefined) ??
+    candidates[0];
   const unmanaged = isOtherStack ? "other-stack" : stack === undefined ? "foreign" : "orphaned";
-  const recorded = record[TAG.origin];
-  const origin = recorded === undefined ? undefined : parseOrigin(recorded);
   const status = resource === undefined ? unmanaged : "managed";
   return {
     name,
@@ -129,8 +156,9 @@ function classify(
     replacedAt: resource?.replacedAt,
     stack,
     owner,
-    origin,
-    driver: record[TAG.driver],
+    origin: origin === undefined ? undefined : parseOrigin(origin),
+    driver,
     problem,
+    ...(policy === "Released" && { released: true, releasedAt }),
   };
 }

@@ -11,7 +11,18 @@ import { type InventoryEntry, statuses } from "./status";
 
 type Columns = Record<string, (entry: InventoryEntry) => string | undefined>;
 
-const claimColumns: Record<"bucket" | "account", Columns> = {
+type Noun = "bucket" | "account" | "database" | "login";
+
+const ownerColumn: Columns = { OWNER: ({ owner, driver }) => owner ?? driver };
+
+const ownColumns: Record<Noun, Columns> = {
+  bucket: ownerColumn,
+  account: { BUCKET: ({ bucket }) => bucket },
+  database: ownerColumn,
+  login: { DATABASE: ({ database }) => database },
+};
+
+const claimColumns: Partial<Record<Noun, Columns>> = {
   bucket: {
     CLAIM: ({ claims = [] }) => claims.map(pathOf).join(", ") || undefined,
     CLASS: ({ className }) => className,
@@ -30,7 +41,7 @@ const claimColumns: Record<"bucket" | "account", Columns> = {
 
 /** One table with a summary line. Entries that need attention come first. */
 export function renderTable(
-  noun: "bucket" | "account",
+  noun: Noun,
   entries: readonly InventoryEntry[],
   screen?: Screen,
   hasClaims = false,
@@ -44,11 +55,11 @@ export function renderTable(
     [noun.toUpperCase()]: ({ name }) => name,
     STATUS: ({ status }) => status,
     ...(hasClaims && claimColumns[noun]),
-    ...(noun === "account"
-      ? { BUCKET: ({ bucket }) => bucket }
-      : { OWNER: ({ owner, driver }) => owner ?? driver }),
+    ...ownColumns[noun],
     DETAILS: (entry) =>
-      [detailsOf(entry), ...namesOf(entry), ...notesOf(entry)].filter(Boolean).join("; ") || undefined,
+      [detailsOf(entry), ...factsOf(entry), ...namesOf(entry), ...notesOf(entry)]
+        .filter(Boolean)
+        .join("; ") || undefined,
   };
   const rows = groups
     .flatMap(([, group]) => group)
@@ -127,7 +138,19 @@ function detailsOf({ resource, replacedAt, origin, stack, problem }: InventoryEn
     const owner = describe(originOf(resource));
     return replacedAt === undefined ? owner : `waiting key of ${owner}, replaced at ${replacedAt}`;
   }
-  return origin === undefined ? stack && `created by ${stack}` : `created as ${describe(origin)}`;
+  if (origin?.name !== undefined) return `created as ${describe(origin)}`;
+  const creator = stack ?? (origin && `${origin.project ?? "?"}/${origin.stack ?? "?"}`);
+  return creator && `created by ${creator}`;
+}
+
+function factsOf({ released, releasedAt, existingRole, remainingRoles }: InventoryEntry): string[] {
+  return [
+    ...(released ? [releasedAt === undefined ? "released" : `released at ${releasedAt}`] : []),
+    ...(existingRole === undefined ? [] : [`acts as the existing role ${existingRole}`]),
+    ...(remainingRoles
+      ? [`the database is missing, but these roles remain: ${remainingRoles.join(", ")}`]
+      : []),
+  ];
 }
 
 function namesOf({ name, aliases, id }: InventoryEntry): string[] {

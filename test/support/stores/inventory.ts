@@ -9,6 +9,10 @@ export interface InventoryReport {
   readonly cluster?: { readonly server: string; readonly uid: string | null };
   readonly buckets: InventoryEntry[];
   readonly accounts: InventoryEntry[];
+  readonly databases?: InventoryEntry[];
+  readonly logins?: InventoryEntry[];
+  readonly incomplete: string[];
+  readonly skipped: string[];
 }
 
 /** Runs `pulumi-cosi inventory` in this process. */

@@ -21,6 +21,7 @@ import { FakeKubelet } from "../../../support/fake-kubelet";
 import { PostgresContents } from "../../../support/drivers/postgres-query";
 import type { Executor, Invocation, StackExecutor } from "../../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
+import { inventoryReport } from "../../../support/stores/inventory";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 import {
   cluster as sharedCluster,
@@ -355,6 +356,9 @@ describe("a Driver with the input postgres, on a server with TLS and without a s
     );
     assert.equal(await admin.errorCodeOf(login), undefined);
     assert.ok(!JSON.stringify(await stack.state()).includes(manager.password));
+    const { databases } = await inventoryReport({}, { deployment: { resources: await stack.state() } });
+    const listed = databases?.find(({ name }) => name === env["PGDATABASE"]);
+    assert.deepEqual([listed?.status, listed?.server], ["managed", `db.${namespace}.svc:6000`]);
     await destroy();
   });
 

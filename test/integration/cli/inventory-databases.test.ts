@@ -1,0 +1,97 @@
+import assert from "node:assert/strict";
+import { listServer } from "../../../drivers/postgres/core/listing";
+import type { Session } from "../../../drivers/postgres/core/session";
+import { query } from "../../support/drivers/postgres-query";
+import { appDatabase, DatabaseStack } from "../../support/sequences/databases/database-stack";
+import { inventoryReport, runInventory } from "../../support/stores/inventory";
+
+describe("pulumi-cosi inventory, on PostgreSQL", function () {
+  this.timeout(180_000);
+  const stack = DatabaseStack.use();
+  const named = (name: string) => appDatabase({ databaseName: name }, name);
+  const state = async () => ({ deployment: { resources: await stack.state() } });
+  const run = async (args: readonly string[], environment = {}) => {
+    const text = JSON.stringify(await state());
+    return runInventory(["--state", "-", ...args], { environment, input: () => Promise.resolve(text) });
+  };
+
+  it("gives each database and login the status that a bucket and an account would have", async () => {
+    const other = await stack.sibling();
+    await other.succeed([named("theirs")]);
+    await stack.succeed(["kept", "removed", "dropped", "recreated"].map(named));
+    await stack.succeed([named("kept")]);
+    for (const statement of [
+      "DROP DATABASE dropped",
+      "DROP DATABASE recreated",
+      "CREATE DATABASE recreated",
+      "ALTER DATABASE theirs OWNER TO limited",
+    ])
+      await query(stack.postgres, statement);
+
+    const { databases = [], logins = [] } = await inventoryReport({}, await state());
+    assert.deepEqual(
+      databases.map(({ name, status, released, remainingRoles }) => [
+        name,
+        status,
+        released,
+        remainingRoles?.length,
+      ]),
+      [
+        ["dropped", "orphaned", true, 4],
+        ["kept", "managed", undefined, undefined],
+        ["recreated", "foreign", undefined, undefined],
+        ["removed", "orphaned", true, undefined],
+        ["theirs", "other-stack", undefined, undefined],
+      ],
+    );
+    const statusOf = (login = "") => logins.find(({ name }) => name === login)?.status;
+    const [own, theirs] = [await stack.secret("kept"), await stack.secret("theirs")];
+    assert.deepEqual([own["PGUSER"], theirs["PGUSER"], "limited"].map(statusOf), [
+      "managed",
+      "other-stack",
+      "foreign",
+    ]);
+
+    const { out, err, code } = await run([], { AWS_REGION: "us-east-1" });
+    assert.deepEqual([code, err], [0, ""]);
+    assert.match(out, /^DATABASE +STATUS +OWNER +DETAILS$/m);
+    assert.match(out, /^removed +orphaned +\w{32} +created as removed in \S+; released at 20\S+Z$/m);
+    assert.match(out, /^5 databases: 2 orphaned, 1 other-stack, 1 foreign, 1 managed$/m);
+    assert.doesNotMatch(out, /bucket|password/i);
+
+    const origin = databases.at(-1)?.origin;
+    const filtered = await inventoryReport(
+      stack.environment,
+      undefined,
+      "--postgres",
+      "--origin",
+      `${origin?.project}/${origin?.stack}`,
+    );
+    assert.deepEqual(
+      [...(filtered.databases ?? []), ...(filtered.logins ?? [])].map(({ name }) => name),
+      ["theirs", theirs["PGUSER"]],
+    );
+  });
+
+  it("fails for a server that rejects the administrator, and never prints its password", async () => {
+    await stack.succeed([]);
+    await query(stack.postgres, "ALTER ROLE limited NOLOGIN");
+    const { code, out, err } = await run([]).finally(() => query(stack.postgres, "ALTER ROLE limited LOGIN"));
+    assert.deepEqual([code, out], [3, ""]);
+    assert.match(err, /databases of Driver \S+\/postgres are not listed\. .*28000/s);
+    assert.doesNotMatch(err, /limited-password/);
+  });
+
+  it("sends two statements, however many databases there are", async () => {
+    let statements = 0;
+    const counting = {
+      query: (text: string) => {
+        statements++;
+        return query(stack.postgres, text);
+      },
+    };
+    await stack.succeed(["one", "two", "three"].map(named));
+    assert.ok((await listServer(counting as Pick<Session, "query">)).databases.length >= 3);
+    assert.equal(statements, 2);
+  });
+});
