@@ -58,6 +58,8 @@ export function useSimulatedStack(backend: Backend) {
     secrets: () => cluster.secrets(),
     state: () => stack.state(),
     backUp: () => stack.backUp(),
+    /** Another stack, whose programs declare their own Drivers. */
+    createStack: (name: string) => executor.createStack(name),
     /** Deploys another stack on the same store and cluster, and returns its state. */
     otherStack: async (name: string, program: readonly Declaration[]) => {
       const other = await executor.createStack(name);
