@@ -1,7 +1,6 @@
 // Compares the rights that a key was granted with those that its class gives now. An edit of a class changes no key.
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import type { KubernetesClient } from "../../provider/kubernetes/client";
-import { stringsAt } from "../../provider/kubernetes/fields";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import type { KubernetesTarget } from "../../provider/kubernetes/target";
 import { groupOfModel, kindsOf } from "../../provider/models/deployment/kinds";
@@ -10,11 +9,13 @@ import {
   bucketAccessClassKind,
   modelName as cosiModel,
 } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { effectiveParameters } from "../../provider/models/objectstorage-v1alpha2/access-modes";
 import { adopted } from "../../provider/resources/bucket-access/adopting/existing-account";
 import type { AccessOutputs } from "../../provider/resources/bucket-access/state";
 import { grantedParameters } from "../../provider/resources/controller/class-drift";
 import { ifAllowed } from "../../provider/resources/controller/kind";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
+import { storedKind } from "../../provider/resources/controller/versions";
 import { gainedRights } from "../../provider/resources/gained-rights";
 import { CosiError } from "../../provider/util/errors";
 import { canonical } from "../../provider/util/values";
@@ -66,7 +67,7 @@ function compare(
       : (typed<AccessOutputs>(entry).parameters ?? {});
   // The cluster does not say whether a class's paths are secret, so none is quoted.
   const current = {
-    parameters: { ...claimParameters, ...stringsAt(live, "parameters") },
+    parameters: { ...claimParameters, ...effectiveParameters(live) },
     secretParameters: true,
   };
   return parameters && gainedRights(current, { parameters }, { isKey: !isDatabase(entry) });
@@ -79,9 +80,10 @@ function classOf({ source, entry }: StoredAccess): {
   target?: KubernetesTarget;
 } {
   if (source === "controller") {
-    const { spec, kubernetes } = typed<ControlledOutputs>(entry);
+    const state = typed<ControlledOutputs>(entry);
+    const { spec, kubernetes } = state;
     return {
-      kind: bucketAccessClassKind,
+      kind: storedKind(bucketAccessClassKind, state),
       name: readable(spec["bucketAccessClassName"]),
       target: kubernetes ?? {},
     };

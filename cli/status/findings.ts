@@ -9,6 +9,7 @@ import { modelNamed } from "../../provider/resources/model-registry";
 import { LeaveData } from "../../provider/util/leave-data";
 import { isDataType } from "../review/resources";
 import { findingsOfClass } from "./class-rights";
+import { findingsOfControllerSecret } from "./controller-secret";
 import { findingsOfExtras } from "./extras";
 import type { Observation } from "./observer";
 import { findingsOfPods } from "./outdated-pods";
@@ -33,6 +34,7 @@ export function findingsOf(
       ? [
           ...ofBuckets(status, access, observed),
           ...ofTriedBucket(status, observed),
+          ...findingsOfControllerSecret(observed.changedSource),
           ...ofKey(access, observed),
           ...findingsOfDeniedListing(access, observed),
         ]

@@ -165,8 +165,8 @@ function keyOf(access: StoredAccess) {
   const ids = { bucketId: shownText(named, "bucketId") ?? requestedName, requestedName };
   const { BUCKET_NAME: variable = "" } = uneditedEntries(access);
   // A template of the user can fill this entry with something else, such as a URL.
-  const given =
-    storeBucketNameProblem(variable) === undefined ? variable : shownText(named, "storeBucketName");
+  const recorded = shownText(entry.outputs, "storeBucketName") ?? shownText(named, "storeBucketName");
+  const given = storeBucketNameProblem(variable) === undefined ? variable : recorded;
   return {
     accessKeyId: credentials.accessKeyId,
     secretAccessKey: credentials.accessSecretKey,
@@ -180,8 +180,8 @@ function keyOf(access: StoredAccess) {
 
 /** The values that the stack gives workloads as the name of their bucket. Empty if the state does not show one. */
 function namesForWorkloads({ entry, bucket, secret, written }: StoredAccess): readonly unknown[] {
-  // COSI's sidecar writes the name of the Bucket object, and an operator writes the name in the store.
-  if (secret?.isControllers) return [bucket?.outputs["bucketName"]];
+  // The sidecar of v1alpha1 writes the name of the Bucket object. That of v1alpha2 and an operator write the name in the store.
+  if (secret?.isControllers) return [entry.outputs["storeBucketName"] ?? bucket?.outputs["bucketName"]];
   const maps = [...written.map(({ outputs }) => outputs["data"]), entry.outputs["secretData"]];
   const entries = new Map(maps.flatMap((data) => Object.entries(readStringMap(data))));
   if (entries.has("BUCKET_NAME")) return [entries.get("BUCKET_NAME")];

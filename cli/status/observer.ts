@@ -22,6 +22,7 @@ import { recordIn } from "../../provider/resources/bucket/checking/lost-record";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { accountOf as controlledAccountOf } from "../../provider/resources/controller/account";
 import type { ControlledOutputs } from "../../provider/resources/controller/state";
+import { storedKind } from "../../provider/resources/controller/versions";
 import { crdsOf } from "../../provider/resources/model-registry";
 import { tryStore } from "../../provider/resources/store/store-presence";
 import { ownersOf, storeOf, type StoredResource } from "../../provider/resources/store/operation-guard";
@@ -34,6 +35,7 @@ import type { ExportedResource } from "../exported-state";
 import { isDataType } from "../review/resources";
 import { containsHidden, hiddenOrValue, readable } from "../review/values";
 import { ClassObserver, type ExcessRights } from "./class-rights";
+import { changedControllerSecret } from "./controller-secret";
 import { KeyTrials, type TriedKey } from "./key-trial";
 import { ReachObserver, type PublicObservation } from "./reach-observer";
 import {
@@ -54,6 +56,8 @@ export interface Observation extends AccessObservation, Pick<TriedKey, "trial"> 
   readonly excessRights?: ExcessRights;
   /** Set if the cluster no longer serves the API version of its objects in direct mode. */
   readonly objects?: Unknown | undefined;
+  /** The controller's Secret, if it has a newer key than the workloads' Secret. */
+  readonly changedSource?: string | undefined;
   /** Indices in the access's buckets, of which the main one is the first. */
   readonly missingBuckets: readonly number[] | Unknown;
   /** For each bucket of the access, its ownership record, if that was compared. */
@@ -223,22 +227,27 @@ export class Observer {
   }
 
   /** Only the controller can reach the store, so its objects stand for the account and the bucket. */
-  async #inController({ entry }: StoredAccess): Promise<Observation> {
-    const { kubernetes, namespace, objectName, uid, claimUid, spec } = typed<ControlledOutputs>(entry);
+  async #inController({ entry, secret }: StoredAccess): Promise<Observation> {
+    const state = typed<ControlledOutputs>(entry);
+    const { kubernetes, namespace, objectName, uid, claimUid, spec } = state;
     const store = storeUnknown(onlyController);
     try {
       const client = await this.#connect(kubernetes ?? {});
       const [claim, object] = isDataType(entry.type)
         ? [await client.get(objectBucketClaimKind, { namespace, name: objectName }), undefined]
         : await Promise.all([
-            client.get(bucketClaimKind, { namespace, name: readString(spec["bucketClaimName"]) }),
-            client.get(bucketAccessKind, { namespace, name: objectName }),
+            client.get(storedKind(bucketClaimKind, state), {
+              namespace,
+              name: readString(spec["bucketClaimName"]),
+            }),
+            client.get(storedKind(bucketAccessKind, state), { namespace, name: objectName }),
           ]);
       const isRevoked = claimUid !== undefined && object?.metadata.uid !== uid;
       return {
         ...store,
         ...(isRevoked && { key: "missing" }),
         missingBuckets: claim === undefined ? [0] : [],
+        changedSource: secret?.isControllers ? undefined : await changedControllerSecret(client, state),
       };
     } catch (error) {
       if (!(error instanceof CosiError)) throw error;

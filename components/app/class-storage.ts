@@ -17,7 +17,7 @@ import { replaceableKey } from "../kubernetes/replaceable";
 import { objectNameInput, ProblemError, validateInput } from "../kubernetes/validation";
 import { installations as objectbucket } from "../objectbucket/installation";
 import { installations as objectstorage } from "../objectstorage/installation";
-import { claimedBucketName, givenBucketName } from "../secrets/store-bucket-name";
+import { claimedBucketName, givenBucketName, recordedBucketName } from "../secrets/store-bucket-name";
 import type { AppBucketArgs } from "./args";
 import type { AppScope } from "./scope";
 import { otherSources, secretLocation, type Grant, type GrantArgs, type Storage } from "./storage";
@@ -39,7 +39,8 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
     claimOptions(scope, "bucketClassName"),
   );
 
-  const bucketName = givenBucketName(scope, args) ?? claimedBucketName(claim);
+  const givenName = givenBucketName(scope, args);
+  const bucketName = givenName ?? claimedBucketName(claim);
 
   function grant(workload: AppScope, access: GrantArgs): Grant {
     const objects = objectScope(workload, objectstorage);
@@ -55,7 +56,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
     const { bucketAccessClassName = accessClassName, rotation } = access;
     // Unlike the component's name, the claim's name survives a rename with an alias.
     const baseName = workload.component === scope.component ? claim.name : objects.objectName;
-    const { credentials } = new ControlledBucketAccess(
+    const granted = new ControlledBucketAccess(
       workload.logicalName,
       {
         ...controlledInputs(objects, access, namespace),
@@ -76,7 +77,8 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
         transformations: [replaceableKey],
       },
     );
-    return grantOf(objects, givenBucketName(workload, access) ?? bucketName, credentials);
+    const name = givenBucketName(workload, access) ?? givenName ?? recordedBucketName(granted, bucketName);
+    return grantOf(objects, name, granted.credentials);
   }
 
   return { source: "bucketClassName", bucketName, grant };

@@ -1,5 +1,6 @@
 import * as pulumi from "@pulumi/pulumi";
 import { bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { derive } from "../../provider/pulumi/derive";
 import { secretOptionNames } from "../../provider/resources/bucket-access/credentials/secret-data";
 import { classDigest } from "../../provider/resources/controller/class-digest";
 import { ControlledBucketAccess, ControlledBucketClaim } from "../../provider/resources/controller/resources";
@@ -21,7 +22,12 @@ import { direct } from "../kubernetes/public-outputs";
 import { replaceableKey } from "../kubernetes/replaceable";
 import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
 import { customEntries, dataInputs, s3Connection, withClientVariables } from "../secrets/secret-content";
-import { bucketNameOf, claimedBucketName, givenBucketName } from "../secrets/store-bucket-name";
+import {
+  bucketNameOf,
+  claimedBucketName,
+  givenBucketName,
+  recordedBucketName,
+} from "../secrets/store-bucket-name";
 import type { AccessOutputs, BucketAccessOptions } from "./bucket-access";
 import type { BucketClaim, BucketClaimArgs } from "./bucket-claim";
 import { possibleProtocols } from "./protocols";
@@ -167,7 +173,10 @@ export function controlledAccess(
     region,
     expiry: pulumi.unsecret(credentials.expiry),
   };
-  const all = pulumi.output({ ...fields, protocol: credentials.protocol });
+  const all = derive([{ ...fields, protocol: credentials.protocol }, credentials], ([known, { extra }]) => ({
+    ...known,
+    ...(extra && { extra }),
+  }));
   const account = { ...fields, credentials: all, accountId: access.accountId, grantedAt: access.grantedAt };
   if (workloadSecretName === undefined)
     return { account, last: access, secretName: access.secretName, checksum: access.checksum };
@@ -177,7 +186,7 @@ export function controlledAccess(
     givenBucketName(scope, args) ??
     (args.bucketInfoName === "id"
       ? bucketNameOf({ bucketId, requestedName: bucketName })
-      : claimedBucketName(claim));
+      : recordedBucketName(access, claimedBucketName(claim)));
   const granted = {
     accessUid: access.id,
     bucketName,

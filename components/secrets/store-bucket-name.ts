@@ -47,10 +47,17 @@ export function bucketNameOf(
 
 /** The name that a claim has recorded. The state of release 0.3.0 has only the ID. */
 export function claimedBucketName(claim: ControlledBucketClaim): pulumi.Output<string> {
-  const { storeBucketName: recorded, bucketId, bucketName: requestedName } = claim;
-  const fromId = bucketNameOf({ bucketId, requestedName });
+  const { bucketId, bucketName: requestedName } = claim;
+  return recordedBucketName(claim, bucketNameOf({ bucketId, requestedName }));
+}
+
+/** The name that a claim or an access has recorded, if any. An access of v1alpha2 has the driver's own report. */
+export function recordedBucketName(
+  { storeBucketName: recorded }: Pick<ControlledBucketClaim, "storeBucketName">,
+  otherwise: pulumi.Output<string>,
+): pulumi.Output<string> {
   const ifRecorded = withValueOf(recorded, undefined, isAbsent(recorded)) as pulumi.Output<
     string | undefined
   >;
-  return derive([ifRecorded, fromId], ([name, fallback]) => name ?? fallback);
+  return derive([ifRecorded, otherwise], ([name, fallback]) => name ?? fallback);
 }

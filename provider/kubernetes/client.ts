@@ -318,6 +318,16 @@ export class KubernetesClient {
       throw new UnservedVersionError(kind, reference, others);
   }
 
+  /** The OpenAPI schema of a kind, or `undefined` if it is not published. Unlike a CRD, every user may read it by default. */
+  async schemaOf(kind: KubernetesKind): Promise<unknown> {
+    const about = { verb: "discover", kind, reference: { name: "*" } };
+    const path = `/openapi/v3/apis/${kind.apiVersion}`;
+    const document = await this.#transport.send({ method: "GET", path, about }).catch(ignoreIfMissing);
+    return Object.values(readRecord(fieldAt(document, "components", "schemas"))).find((schema) =>
+      listAt(schema, "x-kubernetes-group-version-kind").some((one) => stringAt(one, "kind") === kind.kind),
+    );
+  }
+
   /** Runs a command in a container, without a shell or TTY. */
   exec(pod: ObjectReference, container: string, command: readonly string[]): Promise<ExecStream> {
     const query = new URLSearchParams({ container, stdin: "true", stdout: "true", stderr: "true" });

@@ -2,7 +2,7 @@
 // its Secrets, and a restore from a backup can drop them.
 import { errorText } from "../util/error-text";
 import type { KubernetesClient } from "./client";
-import { stringAt } from "./fields";
+import { listAt, stringAt } from "./fields";
 import { KubernetesError } from "./kubernetes-error";
 import { describe, secretKind, type KubernetesKind, type KubernetesObject } from "./object";
 import { ownerAnnotation, resourceAnnotation } from "./ownership";
@@ -116,7 +116,12 @@ async function usageBy(
   const others = (await client.list(userKind, { namespace })).filter(
     ({ metadata }) => userKind.kind !== claimant.kind || metadata.name !== claimant.name,
   );
-  const user = others.find((other) => stringAt(other, ...userKind.secretName) === name);
+  // OS2-018: a BucketAccess of v1alpha2 names one Secret for each claim.
+  const user = others.find(
+    (other) =>
+      stringAt(other, ...userKind.secretName) === name ||
+      listAt(other, "spec", "bucketClaims").some((entry) => stringAt(entry, "accessSecretName") === name),
+  );
   if (user !== undefined || userKind.kind !== objectBucketClaim.kind) return usedBy(userKind, user);
 
   // In direct mode, a claim's Secret and ConfigMap can have other names, which the claim does not record. So a bound

@@ -28,6 +28,8 @@ interface State {
   /** Only an app component's Secret and the CRD resource have it. */
   readonly clusterUid?: string | null;
   readonly apiServer?: RecordedServer;
+  /** The version of its object, if that is not the one of the provider's `objectKind`. */
+  readonly servedVersion?: string;
 }
 
 /** A create has no `olds`. A refresh and a delete have no `news`. */
@@ -75,10 +77,11 @@ export function withClusterRecord<Inputs extends object, Outputs extends object>
   ): Promise<Result> {
     const own = targetOf(call.news ?? call.olds);
     let apiServer = call.olds?.apiServer;
-    const withServer = <Stored extends object>(outputs: Stored) => ({
-      ...outputs,
-      ...(apiServer && { apiServer }),
-    });
+    const withServer = <Stored extends object>(outputs: Stored) => {
+      const { servedVersion: apiVersion } = outputs as State;
+      const served = kind && apiVersion !== undefined && { kind: { ...kind, apiVersion } };
+      return { ...outputs, ...(apiServer && { apiServer: { ...apiServer, ...served } }) };
+    };
     if (own === undefined) return operation((outputs) => outputs);
     const checks = new Map<KubernetesClient, Promise<void>>();
     const check = async (client: KubernetesClient, target: KubernetesTarget) => {

@@ -41,6 +41,7 @@ const internal: ReadonlySet<string> = new Set([
   "secretParameters",
   "secretRegion",
   "secretSettings",
+  "servedVersion",
   "sharedSettings",
   "tokenFile",
   "told",

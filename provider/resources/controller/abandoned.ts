@@ -1,15 +1,16 @@
 import { describe, secretKind } from "../../kubernetes/object";
 import type { Remains } from "../../pulumi/unserved-version";
 import type { RunContext } from "../../run/context";
+import { desiredObject } from "./desired-object";
 import type { ControlledKind } from "./kind";
 import type { ControlledOutputs } from "./state";
 
 /** The keys and the data that stay if an object is only removed from the state, so that its controller does nothing. */
 export function remainsOf(ctx: RunContext, model: ControlledKind, state: ControlledOutputs): Remains {
-  const { namespace, objectName: name, spec, bucketName, bucketId = bucketName } = state;
+  const { generation, bucketName, bucketId = bucketName } = state;
   const keys = keysOf(ctx, state);
   const secrets = model
-    .generated({ metadata: { namespace, name }, spec })
+    .generated(desiredObject(model, state, generation))
     .filter(({ kind }) => kind === secretKind)
     .map((secret) => describe(secretKind, secret));
   const ofKeys =

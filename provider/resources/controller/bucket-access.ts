@@ -1,35 +1,24 @@
 import { readExpiry } from "../../contracts/credentials/reader";
-import { sameDriverName } from "../../contracts/driver-name";
-import type { KubernetesClient } from "../../kubernetes/client";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
-import { describe, hasFinalizer, secretKind, type KubernetesObject } from "../../kubernetes/object";
+import { hasFinalizer, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import {
   bucketAccessClassKind,
   bucketAccessKind,
-  bucketClaimKind,
   bucketKind,
   finalizers,
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 import { CosiError } from "../../util/errors";
+import { getClaim, requireGrantable } from "./access-checks";
 import { overwrittenStatus } from "./claim-diagnosis";
 import { ClaimRepair, isBucketReady } from "./claim-repair";
-import { requireAdmitted, requireFreeNames } from "./creation-checks";
-import { desiredObject } from "./desired-object";
-import {
-  ifAllowed,
-  requireSource,
-  type ControlledKind,
-  type Observation,
-  type Operation,
-  type Replacement,
-} from "./kind";
+import { ifAllowed, type ControlledKind, type Observation } from "./kind";
 import { releaseCommand } from "./kubectl";
 import { controlledProvider } from "./lifecycle";
-import { pendingDeletionSteps, requireClaimNotTerminating } from "./pending-deletion";
-import type { ControlledInputs, Provisioned } from "./state";
+import type { Provisioned } from "./state";
+import { accessModel } from "./v1alpha2/bucket-access";
 
 const secretName = (access: KubernetesObject) => stringAt(access, "spec", "credentialsSecretName") ?? "";
 
@@ -69,7 +58,7 @@ function unrecordedKey({ object, generated: [secret] }: Observation): string {
   ].join("\n  ");
 }
 
-const model: ControlledKind = {
+export const model: ControlledKind = {
   kind: bucketAccessKind,
   source: ({ spec }) => ({
     kind: bucketAccessClassKind,
@@ -87,8 +76,8 @@ const model: ControlledKind = {
     secretName: secretName(object),
   }),
 
-  beforeCreate: requireGrantable,
-  beforeReplace: requireGrantable,
+  beforeCreate: (operation, access, accessClass) => requireGrantable(operation, model, access, accessClass),
+  beforeReplace: (operation, access, accessClass) => requireGrantable(operation, model, access, accessClass),
 
   // The controller can overwrite the status of a claim that was already ready, and the sidecar then grants nothing.
   repair(operation, access, { namespace, claimUid: uid = "" }) {
@@ -128,7 +117,7 @@ const model: ControlledKind = {
       generated: [secret],
     } = observation;
     const { client } = operation;
-    const claim = await getClaim(client, object);
+    const claim = await getClaim(client, model, object);
     if (claim === undefined) {
       return "the claim was deleted before its access. Revoke the account at the store, then remove the finalizers of the access and its Secret.";
     }
@@ -150,94 +139,6 @@ const model: ControlledKind = {
     return `the driver cannot ${failure} the access, or its sidecar is not running.`;
   },
 };
-
-async function requireGrantable(
-  { client, warnings }: Operation,
-  access: KubernetesObject,
-  accessClass: KubernetesObject | undefined,
-): Promise<void> {
-  const claim = await getClaim(client, access);
-  if (claim === undefined) throw missingClaimError(access);
-  // The sidecar would grant the access, and delete it in its next attempt to delete the bucket.
-  requireClaimNotTerminating(claim);
-  if (accessClass === undefined) return;
-  const name = stringAt(claim, "status", "bucketName");
-  const bucket = name === null ? undefined : await ifAllowed(client.get(bucketKind, { name }));
-  if (bucket === null) {
-    warnings.skipped({
-      check: `that ${describe(bucketAccessClassKind, accessClass.metadata)} has the bucket's driver`,
-      needs: ["get", bucketKind],
-      risk: "With another driver, the access fails only after timeoutSeconds.",
-      isGeneral: true,
-    });
-  }
-  requireSuitableClass(access, accessClass, stringAt(bucket, "spec", "driverName"));
-}
-
-/**
- * Checks the access of an AppBucket before its claim is replaced. Pulumi deletes that access with the claim, and passes
- * its new inputs only afterwards.
- *
- * @param bucketClass The class of the new claim, or `undefined` if it may not be read.
- */
-export async function requireAppAccessReplaceable(
-  operation: Operation,
-  bucketClass: KubernetesObject | undefined,
-  { olds, news, accessClassName }: Replacement,
-): Promise<void> {
-  if (accessClassName === undefined) return;
-  const accessOf = (claim: ControlledInputs) => {
-    const spec = {
-      bucketClaimName: claim.name,
-      bucketAccessClassName: accessClassName,
-      credentialsSecretName: `${claim.name}-cosi`,
-      protocol: "S3",
-    };
-    return desiredObject({ ...claim, spec }, 0);
-  };
-  const access = accessOf(news);
-  await requireAdmitted(operation, bucketAccessKind, access, olds.namespace);
-  const accessClass = await requireSource(operation, model, access);
-  if (accessClass !== undefined)
-    requireSuitableClass(access, accessClass, stringAt(bucketClass, "driverName"));
-  await requireFreeNames(operation.client, model, access, accessOf(olds));
-}
-
-/** @param bucketDriver `null` if it is unknown. */
-function requireSuitableClass(
-  access: KubernetesObject,
-  accessClass: KubernetesObject,
-  bucketDriver: string | null,
-): void {
-  const prefix = `${describe(bucketAccessKind, access.metadata)}: ${describe(bucketAccessClassKind, accessClass.metadata)}`;
-  if (accessClass["authenticationType"] === "IAM" && stringAt(access, "spec", "serviceAccountName") === null)
-    throw new CosiError("InvalidArgument", `${prefix} uses IAM authentication. Set serviceAccountName.`);
-  const classDriver = stringAt(accessClass, "driverName") ?? "";
-  if (bucketDriver === null || sameDriverName(bucketDriver, classDriver)) return;
-  throw new CosiError(
-    "ClassDriverMismatch",
-    `${prefix} uses driver "${classDriver}", but the bucket uses "${bucketDriver}". Use a class of the same driver.`,
-  );
-}
-
-function missingClaimError({ metadata, spec }: KubernetesObject): CosiError {
-  const claim = { namespace: metadata.namespace, name: stringAt(spec, "bucketClaimName") ?? "" };
-  return new CosiError(
-    "ObjectMissing",
-    `${describe(bucketClaimKind, claim)} no longer exists, so ${describe(bucketAccessKind, metadata)} was not created. ` +
-      `Run \`pulumi up --refresh\`. If the claim's deletion was pending, see ${pendingDeletionSteps}.`,
-  );
-}
-
-function getClaim(
-  client: KubernetesClient,
-  { metadata, spec }: KubernetesObject,
-): Promise<KubernetesObject | undefined> {
-  return client.get(bucketClaimKind, {
-    namespace: metadata.namespace,
-    name: stringAt(spec, "bucketClaimName") ?? "",
-  });
-}
 
 /** OS1-084. The sidecar writes `protocols: [""]` for an access without a protocol, so the credentials decide. */
 export function parseBucketInfo(secret: string, json = ""): Provisioned {
@@ -268,7 +169,7 @@ export function parseBucketInfo(secret: string, json = ""): Provisioned {
 }
 
 export function createProvider(ctx: RunContext) {
-  return controlledProvider(ctx, model);
+  return controlledProvider(ctx, [model, accessModel]);
 }
 
 export const provider = createProvider(processContext);

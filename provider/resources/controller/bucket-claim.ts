@@ -8,11 +8,11 @@ import {
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { observedPolicy } from "../../deletion/decision";
-import { CosiError, step } from "../../util/errors";
+import { CosiError } from "../../util/errors";
 import { nonEmpty } from "../../util/values";
 import { storeBucketName } from "../bucket-access/planning/store-bucket-name";
-import { requireAppAccessReplaceable } from "./bucket-access";
+import { requireAppAccessReplaceable } from "./access-checks";
+import { model as accessModel } from "./bucket-access";
 import { whyUndeleted, whyUnready } from "./claim-diagnosis";
 import {
   bucketName,
@@ -24,16 +24,13 @@ import {
   possibleBucketNames,
   staticBucketName,
 } from "./claim-repair";
-import { ifAllowed, type ControlledKind, type Observation, type Operation } from "./kind";
+import { bucketRules, requireNoAccesses, requireRetained } from "./claim-rules";
+import type { ControlledKind, Observation, Operation } from "./kind";
 import { controlledProvider } from "./lifecycle";
 import { remainingObjects, requireClaimNotTerminating } from "./pending-deletion";
 import type { ControlledOutputs, Provisioned } from "./state";
-import {
-  existingBucketOf,
-  rejectKeptBucket,
-  requireBucketOutlivesClaim,
-  retainCommand,
-} from "./static-bucket";
+import { requireBucketOutlivesClaim } from "./static-bucket";
+import { claimModel } from "./v1alpha2/bucket-claim";
 
 /** Release 0.3.0 wrote the ID to Secrets. Where that can be a name, they must not change. */
 function recordedName({
@@ -75,27 +72,7 @@ async function warnOfRemains(
 
 const model: ControlledKind = {
   kind: bucketClaimKind,
-  bucket: {
-    kind: bucketKind,
-    name: bucketName,
-    isReady: isBucketReady,
-    // The class does not count: its policy may have changed since the Bucket was created.
-    policies: ({ bucket }) => [observedPolicy(stringAt(bucket, "spec", "deletionPolicy"))],
-    // No claim reuses a bucket by itself: the controller deletes even a static Bucket object along with its claim.
-    namesExistingData: (inputs) => existingBucketOf(inputs) !== null,
-    adoption: (id, order) =>
-      (order === "createFirst" ? "make sure that the old claim's policy in force is Retain, " : "") +
-      `remove the claim from the program, ask your platform team to create a claim for bucket ${id}, and adopt that ` +
-      "claim (docs/teams.md#give-a-team-retained-data)",
-    moveAdvice: ({ bucketName: name = "", bucketId = name }, news) => ({
-      retain: `run \`${retainCommand(name)}\``,
-      reuse: [null, name].includes(existingBucketOf(news))
-        ? `wait until the old claim is deleted, ask your platform team to create a claim for bucket ${bucketId}, ` +
-          "and adopt that claim (docs/teams.md#give-a-team-retained-data)"
-        : `check that the Bucket object in existingBucketName has the status.bucketID of ${name} as its existingBucketID`,
-    }),
-    checkReplacement: rejectKeptBucket,
-  },
+  bucket: { ...bucketRules, kind: bucketKind, name: bucketName, isReady: isBucketReady },
   generated: () => [],
   // Deleting a claim without the finalizer leaks its bucket. An adopted claim is never deleted.
   isReady: (claim, { ready, adopted }) =>
@@ -122,7 +99,8 @@ const model: ControlledKind = {
   },
 
   // The controller rebinds any Bucket that a claim names, and later deletes it with that claim.
-  beforeCreate({ warnings }, { metadata, spec }, bucket) {
+  beforeCreate({ warnings }, claim, bucket) {
+    const { metadata, spec } = claim;
     const existing = stringAt(spec, "existingBucketName");
     if (existing === null) return;
     if (bucket === undefined) {
@@ -142,18 +120,13 @@ const model: ControlledKind = {
     if (bound !== null && bound !== pathOf(metadata)) {
       throw new CosiError("ForeignObject", `${prefix}, which belongs to claim ${bound}. Use another Bucket.`);
     }
-    if (stringAt(bucket, "spec", "deletionPolicy") === "Delete") {
-      throw new CosiError("ObjectConflict", [
-        `${prefix}: deleting the claim would delete existing data.`,
-        step("Set the Bucket's deletionPolicy to Retain.", { do: "retain" }),
-      ]);
-    }
+    requireRetained(claim, bucket);
   },
 
   async beforeReplace(operation, claim, source, replacement) {
     await requireBucketOutlivesClaim(operation, replacement);
     await model.beforeCreate(operation, claim, source, replacement.news);
-    await requireAppAccessReplaceable(operation, source, replacement);
+    await requireAppAccessReplaceable(operation, accessModel, source, replacement);
   },
 
   requireNotTerminating: requireClaimNotTerminating,
@@ -172,29 +145,8 @@ const model: ControlledKind = {
 
   // Without the claim, the sidecar cannot revoke the remaining accesses.
   async beforeDelete(operation, observation, state) {
-    const { client, warnings } = operation;
-    const { metadata } = observation.object;
-    const accesses = await ifAllowed(
-      client.list(bucketAccessKind, {
-        namespace: metadata.namespace ?? "",
-        fields: [["spec", "bucketClaimName"]],
-      }),
-    );
-    if (accesses === null) {
-      warnings.skipped({
-        check: "that no BucketAccess still uses a deleted claim",
-        needs: ["list", bucketAccessKind],
-        risk: "The key of such an access can no longer be revoked.",
-        isGeneral: true,
-      });
-    }
-    const users = (accesses ?? []).filter(({ spec }) => stringAt(spec, "bucketClaimName") === metadata.name);
-    if (users.length > 0) {
-      throw new CosiError(
-        "ObjectConflict",
-        `${describe(bucketClaimKind, metadata)} is still used by BucketAccess ${users.map((access) => access.metadata.name).join(", ")}. Delete these first.`,
-      );
-    }
+    const risk = "The key of such an access can no longer be revoked.";
+    await requireNoAccesses(operation, bucketAccessKind, observation.object, risk);
     await warnOfRemains(operation, observation, state);
     return undefined;
   },
@@ -206,7 +158,7 @@ const model: ControlledKind = {
 };
 
 export function createProvider(ctx: RunContext) {
-  return controlledProvider(ctx, model);
+  return controlledProvider(ctx, [model, claimModel]);
 }
 
 export const provider = createProvider(processContext);

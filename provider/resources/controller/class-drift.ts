@@ -1,6 +1,8 @@
 import { rightsParameters } from "../../contracts/extension/key-rights";
 import { stringsAt } from "../../kubernetes/fields";
 import type { KubernetesObject } from "../../kubernetes/object";
+import { effectiveParameters } from "../../models/objectstorage-v1alpha2/access-modes";
+import { classFields } from "../../models/objectstorage-v1alpha2/class-fields";
 import { select } from "../../util/select";
 import { isUnknown, readString, readStringMap, tryParseRecord } from "../../util/values";
 import { classDigest } from "./class-digest";
@@ -17,9 +19,9 @@ export function grantedClassOf(
   { claimUid, adopt, declaredClass }: ControlledInputs,
   live: KubernetesObject | undefined,
 ): Pick<ControlledOutputs, "grantedClass" | "__grantedRights"> {
-  const grantedClass = live === undefined ? declaredClass : classDigest(live);
+  const grantedClass = live === undefined ? declaredClass : classDigest(classFields(live));
   if (claimUid === undefined || adopt === true || grantedClass === undefined) return {};
-  const rights = live && select(stringsAt(live, "parameters"), ["accessMode", ...rightsParameters]);
+  const rights = live && select(effectiveParameters(live), ["accessMode", ...rightsParameters]);
   return { grantedClass, ...(rights && { __grantedRights: JSON.stringify(rights) }) };
 }
 
@@ -30,10 +32,11 @@ export function grantedParameters(
 ): Record<string, string> | undefined {
   if (rights !== undefined) return readStringMap(tryParseRecord(rights));
   // Up to 0.8.0, the state has only the digest. That is enough if at most the mode was edited.
-  const current = stringsAt(live, "parameters");
+  const fields = classFields(live);
+  const current = stringsAt(fields, "parameters");
   const others = Object.fromEntries(Object.entries(current).filter(([key]) => key !== "accessMode"));
   return [current, others, ...["ro", "wo", "rw"].map((accessMode) => ({ ...others, accessMode }))].find(
-    (parameters) => classDigest({ ...live, parameters }) === grantedClass,
+    (parameters) => classDigest({ ...fields, parameters }) === grantedClass,
   );
 }
 
@@ -46,7 +49,7 @@ export async function withEditedClass(
   if (state.grantedClass === undefined) return state;
   const live = await ifAllowed(client.get(accessClass.kind, accessClass));
   if (live === undefined || live === null) return state;
-  const outputs: ControlledOutputs = { ...state, editedClass: classDigest(live) };
+  const outputs: ControlledOutputs = { ...state, editedClass: classDigest(classFields(live)) };
   warnOfEditedClass(warnings, state, outputs.editedClass);
   if (outputs.editedClass === state.grantedClass) delete outputs.editedClass;
   return outputs;

@@ -26,10 +26,11 @@ const twoUpdates =
 /** Returns the object of an interrupted run, or the object to adopt. Throws if any other object has the name. */
 export async function findReusable(
   { ctx, client }: Operation,
-  { kind }: ControlledKind,
+  model: ControlledKind,
   inputs: ControlledInputs,
   desired: KubernetesObject,
 ): Promise<KubernetesObject | undefined> {
+  const { kind } = model;
   const found = await client.get(kind, desired.metadata).catch((error: unknown) => {
     throw lacksRights(error) ? namespaceError(kind, desired, error) : error;
   });
@@ -47,10 +48,11 @@ export async function findReusable(
       `${name} already exists. Set adopt: true to use it, or choose another name.`,
     );
   }
+  const [liveSpec, wanted] = [found, desired].map((object) => model.ownSpec?.(object) ?? object["spec"]);
   for (const key of Object.keys(inputs.spec).filter((field) => field !== "additionalConfig")) {
-    const live = canonical(fieldAt(found, "spec", key));
+    const live = canonical(fieldAt(liveSpec, key));
     // Protocols are spelled in either case.
-    if (live.toLowerCase() === canonical(fieldAt(desired, "spec", key)).toLowerCase()) continue;
+    if (live.toLowerCase() === canonical(fieldAt(wanted, key)).toLowerCase()) continue;
     throw new CosiError(
       "SpecMismatch",
       `${name} exists with spec.${key} ${live}. Use that value in the program.`,
@@ -97,11 +99,11 @@ export async function requireCreatableSuccessor(
   replacement: Replacement,
 ): Promise<void> {
   const { olds, news } = replacement;
-  const desired = desiredObject(news, 0);
+  const desired = desiredObject(model, news, 0);
   await requireAdmitted(operation, model.kind, desired, olds.namespace);
   const source = await requireSource(operation, model, desired);
   if (pathOf(olds) !== pathOf(news) && (await findReusable(operation, model, news, desired))) return;
-  await requireFreeNames(operation.client, model, desired, desiredObject(olds, 0));
+  await requireFreeNames(operation.client, model, desired, desiredObject(model, olds, 0));
   await model.beforeReplace(operation, desired, source, replacement);
 }
 

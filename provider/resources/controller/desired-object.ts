@@ -4,6 +4,7 @@ import type { KubernetesObject } from "../../kubernetes/object";
 import { ownershipAnnotations, resourceAnnotation } from "../../kubernetes/ownership";
 import { knownConfigKeys } from "../../models/objectbucket/additional-config";
 import { rotatedName } from "../bucket-access/planning/rotation";
+import type { ControlledKind } from "./kind";
 import type { ControlledInputs } from "./state";
 
 /** Stored on the object too, so that an adoption survives a lost state. */
@@ -18,21 +19,26 @@ export function ownAnnotations(inputs: ControlledInputs): Record<string, string>
 }
 
 /** The names depend only on the state, so an interrupted rotation finds its object again. */
-export function desiredObject(inputs: ControlledInputs, generation: number): KubernetesObject {
-  const { namespace, name, labels = {}, annotations } = inputs;
+export function desiredObject(
+  model: ControlledKind,
+  inputs: ControlledInputs,
+  generation: number,
+): KubernetesObject {
   const spec = { ...inputs.spec };
   if (inputs.adopt !== true && spec["additionalConfig"] !== undefined)
     spec["additionalConfig"] = withoutEmptySettings(stringsAt(spec, "additionalConfig"));
   const secretName = stringAt(spec, "credentialsSecretName");
+  if (secretName !== null) spec["credentialsSecretName"] = rotatedName(secretName, generation);
+  return { metadata: desiredMetadata(inputs, generation), spec: model.toSpec?.(spec) ?? spec };
+}
+
+function desiredMetadata(inputs: ControlledInputs, generation: number): KubernetesObject["metadata"] {
+  const { namespace, name, labels = {}, annotations } = inputs;
   return {
-    metadata: {
-      namespace,
-      name: rotatedName(name, generation),
-      labels,
-      annotations: { ...annotations, ...ownAnnotations(inputs) },
-    },
-    spec:
-      secretName === null ? spec : { ...spec, credentialsSecretName: rotatedName(secretName, generation) },
+    namespace,
+    name: rotatedName(name, generation),
+    labels,
+    annotations: { ...annotations, ...ownAnnotations(inputs) },
   };
 }
 
@@ -42,7 +48,7 @@ export function patchFor(
   desired: KubernetesObject,
   previous?: ControlledInputs,
 ): ObjectChange | undefined {
-  const before = previous && { ...desiredObject(previous, 0), spec: previous.spec };
+  const before = previous && { metadata: desiredMetadata(previous, 0), spec: previous.spec };
   const at = (...path: string[]) =>
     mapPatch(stringsAt(live, ...path), stringsAt(desired, ...path), stringsAt(before, ...path));
   const labels = at("metadata", "labels");

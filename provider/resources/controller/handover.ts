@@ -15,6 +15,7 @@ import { belowStack, isAppBucketUrn } from "../../util/type-token";
 import { isUnknown } from "../../util/values";
 import type { BucketInputs } from "../bucket/state";
 import type { ControlledOutputs } from "./state";
+import { storedKind } from "./versions";
 
 /** Adds the `diff` that receives the state of a claim to the provider of buckets. */
 export function withHandover<Outputs extends object>(
@@ -53,7 +54,8 @@ async function planHandover(
       "To use another bucket, declare a second AppBucket.",
     ]);
   }
-  const kind = change.before === "storageClassName" ? objectBucketClaimKind : bucketClaimKind;
+  const kind =
+    change.before === "storageClassName" ? objectBucketClaimKind : storedKind(bucketClaimKind, claim);
   const facts = { ...storedFacts(claim), byController: true, protectedReplacement: true };
   if (decideDeletion(facts).action !== "retain" && (await isDeletable(ctx, kind, claim))) {
     const isUnread = observedPolicy(claim.deletionPolicy) === "unknown";

@@ -8,6 +8,7 @@ import {
   type KubernetesObject,
   type ObjectReference,
 } from "../../kubernetes/object";
+import { classFields } from "../../models/objectstorage-v1alpha2/class-fields";
 import type { RunContext } from "../../run/context";
 import type { ObservedPolicy } from "../../deletion/decision";
 import { CosiError } from "../../util/errors";
@@ -112,11 +113,21 @@ export interface ControlledKind {
   readonly kind: KubernetesKind;
   /** Claims only. */
   readonly bucket?: ControlledBucket;
+  /** The controller explains nothing in Events. */
+  readonly writesNoEvents?: true;
+  /** Translates the stored `spec` for the cluster. @default the same */
+  toSpec?(own: Record<string, unknown>): Record<string, unknown>;
+  /** The inverse of `toSpec`. Throws for an object that this package cannot describe. */
+  ownSpec?(object: KubernetesObject): Record<string, unknown>;
   /** The class or static bucket that the object names. */
   source(object: KubernetesObject): RelatedObject;
   /** The Secret and ConfigMap that the controller creates. */
   generated(object: KubernetesObject): RelatedObject[];
   isReady(object: KubernetesObject, state: ControlledOutputs): boolean;
+  /** False for a generated object that is still empty. @default true */
+  isWritten?(generated: KubernetesObject): boolean;
+  /** The error of an object that waiting cannot make ready. */
+  failure?(object: KubernetesObject): CosiError | undefined;
   read(observation: Observation, state: ControlledOutputs): Provisioned;
   /** Explains why the object is not ready or, if it is terminating, not deleted. */
   likelyCause(observation: Observation, operation: Operation): string | Promise<string>;
@@ -130,6 +141,8 @@ export interface ControlledKind {
   requireNotTerminating?(object: KubernetesObject): void;
   /** Warns about the inputs of a new object. Runs in previews, without a cluster. */
   checkNew?(inputs: ControlledInputs, warnings: Warnings): void;
+  /** Throws if the cluster's API is unsuitable. Runs before a create or an adoption. */
+  requireUsable?(operation: Operation): Promise<void>;
   /** @param source `undefined` if it may not be read. */
   beforeCreate(
     operation: Operation,
@@ -137,6 +150,8 @@ export interface ControlledKind {
     source: KubernetesObject | undefined,
     inputs: ControlledInputs,
   ): void | Promise<void>;
+  /** Adds the values that depend on other objects to a new one. */
+  complete?(...args: Parameters<ControlledKind["beforeCreate"]>): Promise<KubernetesObject>;
   /** The part of `beforeCreate` that is valid while the replaced object still exists. */
   beforeReplace(
     operation: Operation,
@@ -172,6 +187,11 @@ export function bucketOf({ bucket }: ControlledKind, claim: KubernetesObject): R
   return bucket === undefined || name === null ? undefined : { kind: bucket.kind, name };
 }
 
+/** True if the controller has created and filled one of {@link ControlledKind.generated}. */
+export function isGenerated(model: ControlledKind, object: KubernetesObject | undefined): boolean {
+  return object !== undefined && model.isWritten?.(object) !== false;
+}
+
 /** Returns the class or static bucket that an object names, or `undefined` if it may not be read. */
 export async function requireSource(
   { ctx, client, deadline }: Operation,
@@ -195,10 +215,8 @@ export async function requireSource(
   if (found === null) return undefined;
   // The controller would copy the class once, and the claim would then fail even after a correction.
   const use = model.bucket === undefined ? "grant" : "create";
-  const problem = classParametersProblem({ driverName: found["driverName"] }, use, {
-    parameters: found["parameters"],
-    authenticationType: found["authenticationType"],
-  });
+  const { driverName, parameters, authenticationType } = isClass ? classFields(found) : found;
+  const problem = classParametersProblem({ driverName }, use, { parameters, authenticationType });
   if (problem === undefined) return found;
   throw new CosiError("InvalidArgument", invalidClassMessage(describe(source.kind, source), problem));
 }

@@ -11,7 +11,6 @@ import { refreshed, requireRecorded } from "../../kubernetes/recorded";
 import { targetOutput } from "../../kubernetes/target";
 import { FailedResourceError } from "../../pulumi/failed";
 import { hosted, type CompleteProvider } from "../../pulumi/hosted";
-import { stateFormat } from "../../pulumi/state-format";
 import { rejectLateAlias } from "../../pulumi/late-alias";
 import { abandonObjects } from "../../pulumi/unserved-version";
 import { rejectDeletionByRevert } from "../../pulumi/reverted-rename";
@@ -45,7 +44,14 @@ import { loginToReplace, notingLogin, repeatedKey, requireOtherKey, type NewKey 
 import { grantedClassOf, withEditedClass } from "./class-drift";
 import { findReusable, requireFreeNames } from "./creation-checks";
 import { adoptedAnnotation, desiredObject, mapPatch, ownAnnotations, patchFor } from "./desired-object";
-import { ifAllowed, requireSource, type ControlledKind, type Observation, type Origin } from "./kind";
+import {
+  ifAllowed,
+  isGenerated,
+  requireSource,
+  type ControlledKind,
+  type Observation,
+  type Origin,
+} from "./kind";
 import { remainsOf } from "./abandoned";
 import { accountOf } from "./account";
 import { handoverRejected, isHandedOver } from "./handover";
@@ -70,14 +76,17 @@ import {
   type WaitingObject,
 } from "./state";
 import { stillWorksAtEndpoint } from "./revoked-key";
+import { modelOf, servedModel, versionOutputs, type ControlledKinds } from "./versions";
 import { Warnings } from "./warnings";
 
 /** Builds the provider of one kind. It writes only the object's spec and metadata (OS1-082, OBC-108). */
 export function controlledProvider(
   ctx: RunContext,
-  model: ControlledKind,
+  models: ControlledKinds,
 ): CompleteProvider<ControlledInputs, ControlledOutputs> {
-  const lifecycle = new Lifecycle(ctx, model);
+  // Inputs have the same shape in every version.
+  const [model] = models;
+  const lifecycleOf = (state: ControlledOutputs) => new Lifecycle(ctx, modelOf(models, state));
   const requireRights = (inputs: ControlledInputs, history: ControlledHistory) =>
     requireRightsToRestart(ctx, recordOf(ctx, model, inputs, history));
   const operations = withSteps<ControlledInputs, ControlledOutputs>(ctx, identifyControlled, {
@@ -90,7 +99,7 @@ export function controlledProvider(
       return withReplacedEntries(ctx, history, check(ctx, model, olds, news, history));
     },
     async diff(_id, olds, news, step) {
-      const result = await diff(ctx, model, olds, news, step);
+      const result = await diff(ctx, modelOf(models, olds), olds, news, step);
       if (step.reason !== "program") return result;
       const record = recordOf(ctx, model, news, step.history);
       if (result.changes === true) await keepSecretName(ctx, record, notesIn(olds));
@@ -101,25 +110,36 @@ export function controlledProvider(
     create: (inputs, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(inputs, history);
-        const result = await notingLogin(loginToReplace(ctx.accesses.at(history).replaced?.account), () =>
-          lifecycle.create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1),
+        const result = await notingLogin(
+          loginToReplace(ctx.accesses.at(history).replaced?.account),
+          async () => {
+            const served = await servedModel(await ctx.clusters.connect(inputs.kubernetes ?? {}), models);
+            return new Lifecycle(ctx, served).create(inputs, (rotatedEntry(history)?.generation ?? -1) + 1);
+          },
         );
         return announceWrittenKey(recordOf(ctx, model, inputs, history), inputs, result);
       }),
     update: (id, olds, news, history) =>
       reportingOldKeys(ctx.accesses.at(history), async () => {
         await requireRights(news, history);
-        const outs = await notingLogin(notesIn(olds)?.replacedLogin, () => lifecycle.update(id, olds, news));
+        const outs = await notingLogin(notesIn(olds)?.replacedLogin, () =>
+          lifecycleOf(olds).update(id, olds, news),
+        );
         return announceWrittenKey(recordOf(ctx, model, news, history), news, { outs });
       }),
-    read: (id, state) => lifecycle.read(id, requireRecorded(model.kind.kind, id, state)),
+    read(id, stored) {
+      const state = requireRecorded(model.kind.kind, id, stored);
+      return lifecycleOf(state).read(id, state);
+    },
     async delete(id, state, step) {
       const record = recordOf(ctx, model, state, step.history);
       await deletingEntry(ctx, { entry: accountOf(ctx, state), step, record }, async () => {
         await requireRights(state, step.history);
-        await lifecycle.delete(state, step).catch((error: unknown) => {
-          abandonObjects(ctx, id, error, () => remainsOf(ctx, model, state));
-        });
+        await lifecycleOf(state)
+          .delete(state, step)
+          .catch((error: unknown) => {
+            abandonObjects(ctx, id, error, () => remainsOf(ctx, modelOf(models, state), state));
+          });
       });
     },
   });
@@ -140,10 +160,11 @@ class Lifecycle {
     inputs: ControlledInputs,
     generation: number,
   ): Promise<pulumi.dynamic.CreateResult<ControlledOutputs>> {
-    const desired = desiredObject(inputs, generation);
+    const desired = desiredObject(this.model, inputs, generation);
     const named = { ...inputs, objectName: desired.metadata.name };
     const { record } = this.#use(named);
     const observer = await this.#observer(named);
+    await this.model.requireUsable?.(observer);
     // An edit of the class can take rights away, which decides whether the old key may stay valid.
     const { kind, ...reference } = this.model.source(desired);
     const accessClass = record.replaced && (await ifAllowed(observer.client.get(kind, reference)));
@@ -161,7 +182,7 @@ class Lifecycle {
       ...inputs,
       ...identity(object),
       ...listed(keys),
-      schemaVersion: stateFormat,
+      ...versionOutputs(this.model),
       generation,
       ready: false,
     };
@@ -181,7 +202,11 @@ class Lifecycle {
     const { kind } = this.model;
     this.#use({ ...news, objectName: olds.objectName });
     const observer = await this.#observer({ ...news, objectName: olds.objectName });
-    const desired = desiredObject({ ...news, adopt: olds.adopted || news.adopt === true }, olds.generation);
+    const desired = desiredObject(
+      this.model,
+      { ...news, adopt: olds.adopted || news.adopt === true },
+      olds.generation,
+    );
     const found = await requireNameAvailable(
       this.ctx.identity,
       observer.client,
@@ -248,7 +273,8 @@ class Lifecycle {
       return refreshed(id, withSecrets({ ...state, lost: true, drift: ["the claim is missing"] }), inputKeys);
     }
     const observation = await observer.observe(object);
-    const isProvisioned = this.model.isReady(object, state) && !observation.generated.includes(undefined);
+    const isProvisioned =
+      this.model.isReady(object, state) && observation.generated.every((one) => isGenerated(this.model, one));
     const provisioned = isProvisioned && this.#provisioned(observation, state);
     // Only an update can reject a key, so a refresh leaves such a grant unfinished.
     const isReady =
@@ -257,7 +283,7 @@ class Lifecycle {
     const drift = [
       ...(isReady ? [] : ["the object or its Secret is not ready"]),
       ...(object.metadata.deletionTimestamp === undefined ? [] : ["the object is being deleted"]),
-      ...(patchFor(object, desiredObject(state, state.generation))
+      ...(patchFor(object, desiredObject(this.model, state, state.generation))
         ? ["labels, annotations or additionalConfig were edited"]
         : []),
       ...(this.model.inspect?.(observation, observer.warnings) ?? []),
@@ -493,9 +519,10 @@ class Lifecycle {
       });
     }
     await model.beforeCreate(observer, desired, source, inputs);
+    const completed = (await model.complete?.(observer, desired, source, inputs)) ?? desired;
     await requireFreeNames(client, model, desired);
     try {
-      return { object: await client.create(model.kind, desired), source };
+      return { object: await client.create(model.kind, completed), source };
     } catch (error) {
       if (!(error instanceof KubernetesError)) throw error;
       if (error.notFound) {

@@ -217,7 +217,7 @@ function endpointUrl(host: string | null, port: string | null, ssl: string | nul
 }
 
 export function createProvider(ctx: RunContext) {
-  return controlledProvider(ctx, model);
+  return controlledProvider(ctx, [model]);
 }
 
 export const provider = createProvider(processContext);

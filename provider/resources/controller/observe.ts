@@ -1,13 +1,15 @@
 import { Progress } from "../../driver/progress";
 import type { KubernetesClient } from "../../kubernetes/client";
-import { fieldAt, stringAt } from "../../kubernetes/fields";
+import { stringAt } from "../../kubernetes/fields";
 import { describe, type KubernetesKind, type KubernetesObject } from "../../kubernetes/object";
 import { waitForObject } from "../../kubernetes/wait";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
+import { readRecord } from "../../util/values";
 import {
   bucketOf,
   ifAllowed,
+  isGenerated,
   type ControlledKind,
   type Observation,
   type Operation,
@@ -72,7 +74,7 @@ export class Observer implements Operation {
     const bucket = reference && (await ifAllowed(this.#wait(object, reference, "ready", isReady)));
     const generated = [];
     for (const related of model.generated(object)) {
-      generated.push(await this.#wait(object, related, "created", (live) => live !== undefined));
+      generated.push(await this.#wait(object, related, "created", (live) => isGenerated(model, live)));
     }
     return { object, generated, bucket, source: await this.#class(object) };
   }
@@ -87,7 +89,7 @@ export class Observer implements Operation {
     const repair = model.repair?.(this, written, state, origin);
     const isDone = (live: KubernetesObject | undefined) => {
       if (live !== undefined) repair?.notice(live);
-      return live === undefined || model.isReady(live, state);
+      return live === undefined || model.isReady(live, state) || model.failure?.(live) !== undefined;
     };
     try {
       // The watch starts at the write, because a repair must see even a status that is overwritten at once.
@@ -100,6 +102,8 @@ export class Observer implements Operation {
           `${describe(model.kind, self)} was deleted before it became ready. Run \`pulumi up --refresh\`.`,
         );
       }
+      const failure = model.failure?.(object);
+      if (failure !== undefined) throw failure;
       await repair?.finish();
       return object;
     } finally {
@@ -187,11 +191,13 @@ export class Observer implements Operation {
       found === undefined && deletionTimestamp === undefined
         ? `${describe(source.kind, source)} does not exist.`
         : await model.likelyCause(observation, this);
+    // The parameters of a class may be secret.
+    const status = { ...readRecord(object["status"]), parameters: undefined };
     const lines = [
-      `Status: ${JSON.stringify(fieldAt(object, "status") ?? {})}`,
+      `Status: ${JSON.stringify(status)}`,
       ...(deletionTimestamp === undefined ? [] : [`Finalizers: ${finalizers.join(", ")}`]),
       `${describe(source.kind, source)}: ${sourceState}`,
-      ...(events.length === 0 ? ["Events: none"] : events),
+      ...(events.length === 0 && !model.writesNoEvents ? ["Events: none"] : events),
       `Likely cause: ${cause}`,
     ];
     return { lines, isBlocked: false };
@@ -199,6 +205,7 @@ export class Observer implements Operation {
 
   /** @returns The oldest Event first, or `null` if they may not be read. */
   async #events(namespace: string, fieldSelector: string): Promise<ReportedEvent[] | null> {
+    if (this.model.writesNoEvents) return [];
     const events = await ifAllowed(this.client.list(eventKind, { namespace, fieldSelector }));
     if (events === null) return null;
     const time = (event: KubernetesObject) =>

@@ -3,10 +3,13 @@ import { stringAt } from "../../kubernetes/fields";
 import { describe, type KubernetesObject } from "../../kubernetes/object";
 import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
 import { CosiError } from "../../util/errors";
-import { bucketName } from "./claim-repair";
 import type { Observation, ReportedEvent } from "./kind";
 
 export const pendingDeletionSteps = "docs/claims-reference.md#a-deletion-that-stays-pending";
+
+/** The Bucket of a claim in either version. */
+export const bucketNameOf = (claim: KubernetesObject): string | null =>
+  stringAt(claim, "status", "bucketName") ?? stringAt(claim, "status", "boundBucketName");
 
 const askPlatform = `Ask the platform team to keep the data or to delete it, with the steps in ${pendingDeletionSteps}.`;
 
@@ -24,7 +27,7 @@ export function remainingObjects(
   const report = message.split("; ").find((part) => notEmpty.test(part));
   if (report === undefined) return undefined;
   return (
-    `Bucket ${bucketName(claim) ?? ""} has objects, so the driver has not deleted it, and the data still exists. ` +
+    `Bucket ${bucketNameOf(claim) ?? ""} has objects, so the driver has not deleted it, and the data still exists. ` +
     `The deletion stays pending until the platform acts, even if you revert the change. ${askPlatform} ` +
     `Then run the command again. The sidecar reported: ${report}`
   );
@@ -34,11 +37,11 @@ export function remainingObjects(
 export function requireClaimNotTerminating(claim: KubernetesObject): void {
   const { deletionTimestamp } = claim.metadata;
   if (deletionTimestamp === undefined) return;
-  const name = bucketName(claim);
+  const name = bucketNameOf(claim);
   throw new CosiError(
     "ObjectTerminating",
     `${describe(bucketClaimKind, claim.metadata)} is being deleted (since ${deletionTimestamp}). Kubernetes cannot ` +
-      "cancel that, and the sidecar would revoke any new key. " +
+      "cancel that, and the claim can have no new key. " +
       `If ${name === null ? "its bucket" : `Bucket ${name}`} has objects, the deletion stays pending until the ` +
       `platform acts. ${askPlatform}`,
   );

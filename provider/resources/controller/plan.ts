@@ -357,7 +357,7 @@ export function emptyDataOf(
     namespace,
     cluster,
     claim: { name, resource: inputs.resource },
-    ...(kind !== bucketClaimKind && { secretName: name }),
+    ...(kind.kind !== bucketClaimKind.kind && { secretName: name }),
     adoption: (id) => bucket.adoption(id, "createFirst"),
   };
 }

@@ -71,6 +71,8 @@ export class ControlledBucketAccess extends ControlledResource {
   declare readonly credentials: pulumi.Output<Credentials>;
   declare readonly authenticationType: pulumi.Output<"Key" | "IAM">;
   declare readonly endpoint: pulumi.Output<string | null>;
+  /** Only with v1alpha2. */
+  declare readonly storeBucketName: pulumi.Output<string | undefined>;
   declare readonly checksum: pulumi.Output<string>;
 
   constructor(name: string, args: ControlledArgs, opts: pulumi.CustomResourceOptions) {
@@ -82,6 +84,7 @@ export class ControlledBucketAccess extends ControlledResource {
       "authenticationType",
       "endpoint",
       "checksum",
+      "storeBucketName",
     ] as const;
     super("BucketAccess", "resources/controller/bucket-access", outputs, name, args, opts);
   }

@@ -38,11 +38,12 @@ export async function stillWorksAtEndpoint(ctx: RunContext, access: ControlledOu
 
 /** The name in an app component's Secret, or else that of the claim's Bucket, which most drivers give to the bucket too. */
 async function bucketNameOf(ctx: RunContext, access: ControlledOutputs): Promise<string | null> {
-  const { kubernetes, namespace, spec } = access;
+  const { kubernetes, namespace, spec, storeBucketName } = access;
   const written = ctx.accesses.secretOf(accountOf(ctx, access).record.component).declared?.data[
     "BUCKET_NAME"
   ];
   if (written) return written;
+  if (storeBucketName) return storeBucketName;
   try {
     const client = await ctx.clusters.connect(kubernetes ?? {});
     const claim = await client.get(bucketClaimKind, {

@@ -64,7 +64,10 @@ export const inputKeys = [
 export interface Provisioned {
   bucketName?: string;
   bucketId?: string;
-  /** A BucketClaim's bucket at the store, or `""` if unknown. Permanent once known. Absent in older states. */
+  /**
+   * A BucketClaim's bucket at the store, or `""` if unknown. Permanent once known. Absent in older states.
+   * A v1alpha2 access has the name from its Secret.
+   */
   storeBucketName?: string;
   objectBucketName?: string;
   driverName?: string | null;
@@ -87,6 +90,8 @@ export interface WaitingObject extends WaitingKey {
 
 export interface ControlledOutputs extends ControlledInputs, Provisioned, StoredNotes {
   schemaVersion: number;
+  /** The API version of a COSI object. Absent for v1alpha1. The `spec` has the same shape in both. */
+  servedVersion?: string;
   uid: string;
   /** `name`, with a suffix after a rotation. */
   objectName: string;

@@ -1,4 +1,5 @@
 // COSI's controller deletes a Bucket object along with its claim, even one that the claim names in `existingBucketName`.
+// In v1alpha2 it keeps a retained Bucket object, but lets no other claim bind it (OS2-050).
 // A replacement deletes first, so the new claim cannot use the same Bucket object, and neither can a revert.
 import { stringAt } from "../../kubernetes/fields";
 import { describe } from "../../kubernetes/object";
@@ -9,6 +10,7 @@ import { containsUnknown } from "../../util/values";
 import { hasControllerFinalizer } from "./claim-repair";
 import type { Operation, Replacement } from "./kind";
 import type { ControlledInputs, ControlledOutputs } from "./state";
+import { storedKind } from "./versions";
 
 type Change = Pick<Replacement, "olds" | "news">;
 
@@ -46,8 +48,13 @@ export async function rejectKeptBucket(
 export async function requireBucketOutlivesClaim({ client }: Operation, change: Change): Promise<void> {
   if (!keepsBucketName(change)) return;
   const { olds } = change;
-  const claim = await client.get(bucketClaimKind, { namespace: olds.namespace, name: olds.objectName });
-  if (claim !== undefined && hasControllerFinalizer(claim)) throw keptBucketError(olds, "the change");
+  const claim = await client.get(storedKind(bucketClaimKind, olds), {
+    namespace: olds.namespace,
+    name: olds.objectName,
+  });
+  if (claim === undefined) return;
+  if (hasControllerFinalizer(claim) || stringAt(claim, "status", "boundBucketName") !== null)
+    throw keptBucketError(olds, "the change");
 }
 
 function keepsBucketName({ olds, news }: Change): boolean {
@@ -60,11 +67,17 @@ function keptBucketError(olds: ControlledOutputs, change: string): CosiError {
     olds.deletionPolicy === "Retain"
       ? ""
       : `First have your platform team run \`${retainCommand(bucket)}\`, and run \`pulumi refresh\`. `;
+  const [effect, reference] =
+    olds.servedVersion === undefined
+      ? [`delete the Bucket object ${bucket}, which the new claim needs as its existingBucketName`, ""]
+      : [
+          `leave the new claim without a bucket, because the Bucket object ${bucket} can be bound only once`,
+          "the new claim in bucketClaimRef, ",
+        ];
   return new CosiError("ObjectConflict", [
-    `Replacing ${describe(bucketClaimKind, olds)} would delete the Bucket object ${bucket}, which the new claim needs as ` +
-      "its existingBucketName.",
+    `Replacing ${describe(bucketClaimKind, olds)} would ${effect}.`,
     revert(`Revert ${change}, or take these steps to apply it and keep the data.`),
-    `${retain}Have a second Bucket object created, with another name, the policy Retain, and the status.bucketID of ${bucket} ` +
+    `${retain}Have a second Bucket object created, with another name, ${reference}the policy Retain, and the status.bucketID of ${bucket} ` +
       "as its existingBucketID. Then set existingBucketName to that name, and repeat the update " +
       "(docs/claims-reference.md#move-a-claim). If the claim no longer exists, run `pulumi up --refresh` instead.",
   ]);

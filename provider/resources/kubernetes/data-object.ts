@@ -22,6 +22,8 @@ import { keepTarget, type KubernetesTarget } from "../../kubernetes/target";
 import { createOrUpdate, removeDataObject, type DataObjectRecord } from "../../lifecycle/data-object";
 import type { SecretHooks } from "../../lifecycle/hooks";
 import { partialFailure } from "../../lifecycle/object-provider";
+import { bucketClaimKind } from "../../models/objectstorage-v1alpha1/kinds";
+import { servedKind } from "../../models/objectstorage-v1alpha2/served-kind";
 import { CheckFailures } from "../../pulumi/check-failures";
 import type { RunContext } from "../../run/context";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
@@ -96,7 +98,12 @@ export function dataObjectProvider<
     try {
       const hooks = kind.hooks?.(inputs);
       await hooks?.prepare();
-      written = await createOrUpdate(client, format, prepared, former);
+      written = await createOrUpdate(
+        client,
+        format,
+        { ...prepared, owner: await servedOwner(client, inputs) },
+        former,
+      );
       await hooks?.writeStatus?.("written");
       await steps?.after(client, written);
     } catch (error) {
@@ -163,7 +170,7 @@ export function dataObjectProvider<
           client,
           format.kind,
           news,
-          news.owner,
+          await servedOwner(client, news),
           (found) => !isOwnedByUid(found, news.owner.uid) && isRecorded(found, olds),
         );
       }
@@ -223,6 +230,15 @@ export function dataObjectProvider<
       await removeDataObject(client, format, props, found);
     },
   };
+}
+
+/**
+ * In controller mode, a BucketClaim owns the Secret. The inputs name it in v1alpha1 on every cluster, but the garbage
+ * collector finds an owner only in a served version.
+ */
+async function servedOwner(client: KubernetesClient, { owner }: DataObjectInputs): Promise<DataOwner> {
+  if (owner.kind !== bucketClaimKind.kind || owner.apiVersion !== bucketClaimKind.apiVersion) return owner;
+  return { ...owner, apiVersion: (await servedKind(client, bucketClaimKind)).apiVersion };
 }
 
 function identityOf({ namespace, name, owner }: DataObjectInputs) {
