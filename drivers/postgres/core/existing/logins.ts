@@ -170,22 +170,28 @@ async function create(session: Session, grant: LoginGrant): Promise<AccountRecor
 
 /** Tries the statement, because the administrators of some hosted servers need no admin option. */
 async function join(session: Session, login: string, role: string): Promise<void> {
-  const { name, hasMembershipOptions } = await administratorOf(session);
-  // A membership that the administrator already has must keep its options.
-  const memberships = await session.query(
-    "SELECT FROM pg_auth_members WHERE pg_get_userbyid(roleid) = $1 AND pg_get_userbyid(member) = current_user",
-    [role],
-  );
+  // A failed statement ends the transaction, so the advice is read first.
+  const remedy = await joinRemedy(session, role);
   await session.query(sql`GRANT ${identifier(role)} TO ${identifier(login)}`).catch((error: unknown) => {
     if (kindOf(error) !== "permission-denied") throw error;
-    const isNew = hasMembershipOptions && memberships.length === 0;
-    const grant = sql`GRANT ${identifier(role)} TO ${identifier(name)}`;
-    throw refused(
-      `the administrator may not grant role ${quote(role)} (${reasonOf(error)})`,
-      `have a superuser run \`${grant} WITH ADMIN ${isNew ? "TRUE, INHERIT FALSE, SET FALSE" : "OPTION"}\``,
-      error,
-    );
+    const problem = `the administrator may not grant role ${quote(role)} (${reasonOf(error)})`;
+    throw refused(problem, `have a superuser run \`${remedy}\``, error);
   });
+}
+
+async function joinRemedy(session: Session, role: string): Promise<string> {
+  const { name, hasMembershipOptions } = await administratorOf(session);
+  const [row = {}] = await session.query(
+    `SELECT rolsuper, EXISTS (SELECT FROM pg_auth_members WHERE roleid = r.oid AND pg_get_userbyid(member) = current_user)
+      AS "isMember" FROM pg_roles r WHERE rolname = $1`,
+    [role],
+  );
+  // Only a superuser can grant a superuser's role.
+  if (row["rolsuper"] === true) return sql`ALTER ROLE ${identifier(role)} NOSUPERUSER`;
+  // A membership that the administrator already has must keep its options.
+  const options =
+    hasMembershipOptions && row["isMember"] !== true ? "TRUE, INHERIT FALSE, SET FALSE" : "OPTION";
+  return `${sql`GRANT ${identifier(role)} TO ${identifier(name)}`} WITH ADMIN ${options}`;
 }
 
 async function copySettings(

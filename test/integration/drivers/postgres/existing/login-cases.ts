@@ -49,6 +49,23 @@ export function describeLogins(current: () => ExistingServer): void {
       );
     });
 
+    it("has the role's rights in every database, and none over the login itself", async () => {
+      const app = await pg.application();
+      const other = pg.name("other");
+      await pg.superuser.query(`CREATE DATABASE ${other} OWNER ${app.user}`);
+      const login = await pg.grant(app);
+      assert.equal(await pg.value({ ...login, database: other }, "SELECT current_user::text"), app.user);
+      await run(login, `DROP DATABASE ${other}`);
+      for (const denied of [
+        `ALTER TABLE pages OWNER TO ${login.user}`,
+        "SELECT pg_cancel_backend(pg_backend_pid())",
+      ])
+        assert.equal(await pg.superuser.errorCodeOf(login, denied), "42501");
+      await run(login, "GRANT SELECT ON pages TO PUBLIC");
+      await pg.revoke(login);
+      assert.equal(await pg.value(app, "SELECT has_table_privilege('public', 'pages', 'SELECT')"), true);
+    });
+
     it("does not let the driver delete the database, or grant it without a role", async () => {
       const app = await pg.application();
       await pg.revoke(await pg.grant(app));
@@ -214,6 +231,14 @@ export function describeLogins(current: () => ExistingServer): void {
         (await findings(next)).map(({ name }) => name),
         ["BYPASSRLS"],
       );
+    });
+
+    it("says how to go on if the role has become a superuser, which the server lets only a superuser grant", async () => {
+      const app = await pg.application();
+      const old = await pg.grant(app);
+      await pg.superuser.query(`ALTER ROLE ${app.user} SUPERUSER`);
+      await pg.superuser.query(sqlIn(await pg.refusal(() => pg.rotate(app, old), /NOSUPERUSER.*NOLOGIN/)));
+      assert.equal(await pg.value(await pg.rotate(app, old), "TABLE pages"), "home");
     });
 
     it("and its revoke work after the login has closed the database", async () => {
