@@ -44,6 +44,7 @@ const consumers = {
       "kubernetes",
       "models/objectbucket",
       "models/objectstorage-v1alpha1",
+      "models/objectstorage-v1alpha2",
       "pulumi/check-failures",
       "resources/bucket/settings/validate-settings",
     ),

@@ -3,6 +3,7 @@ import { TAG } from "../../drivers/s3/core/tags";
 import { plainUserName } from "../../drivers/s3/core/user-names";
 import { stringAt } from "../../provider/kubernetes/fields";
 import {
+  hasAnnotation,
   type KubernetesKind,
   type KubernetesObject,
   type ObjectReference,
@@ -15,6 +16,7 @@ import {
   bucketAccessKind,
   bucketClaimKind,
   bucketKind,
+  group,
 } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import type { ClusterObjects } from "./cluster-objects";
 import { Index } from "./name-index";
@@ -23,11 +25,16 @@ import type { ClusterObject, InventoryEntry } from "./status";
 import type { StoredEntry } from "./store";
 import { type BucketHolders, keyUse, statusInCluster } from "./unclaimed";
 
+/** OS2-026 */
+const claimDeletedAnnotation = `${group}/bucketclaim-being-deleted`;
+
 /** An object, as the output shows it, with the time of its creation and the class of its bucket. */
 interface User {
   readonly object: ClusterObject;
   readonly createdAt: string | undefined;
   readonly className: string | undefined;
+  /** OS2-050: in v1alpha2, a retained Bucket object outlives its claim, and no other claim can bind it. */
+  readonly isReleased: boolean;
 }
 
 /** Refines the entries that the states have classified. */
@@ -84,7 +91,8 @@ export class Claims {
       const find = <T>(index: Index<T>) => [...new Set(names.flatMap((name) => index.get(name)))];
       const claims = find(this.#claims).map(({ object }) => object);
       const bucketObjects = find(this.#bucketObjects).map(({ object }) => object);
-      const status = statusInCluster(entry, claims.length + bucketObjects.length > 0, this.driverName);
+      const isBindable = find(this.#bucketObjects).some(({ isReleased }) => !isReleased);
+      const status = statusInCluster(entry, claims.length > 0 || isBindable, this.driverName);
       const className = [...find(this.#bucketObjects), ...find(this.#claims)].find(
         (one) => one.className,
       )?.className;
@@ -108,21 +116,23 @@ export class Claims {
       const ids = [stringAt(bucket, "status", "bucketID"), stringAt(bucket, "spec", "existingBucketID")];
       const names = [name, ...ids.filter((id) => id !== null)];
       storeNames.set(name, names);
-      const [namespace, claim] = ["namespace", "name"].map((key) =>
-        stringAt(bucket, "spec", "bucketClaim", key),
+      const [namespace, claim, uid] = ["namespace", "name", "uid"].map(
+        (key) =>
+          stringAt(bucket, "spec", "bucketClaim", key) ?? stringAt(bucket, "spec", "bucketClaimRef", key),
       );
       const user = userOf(bucketKind, bucket, claim ? { namespace, name: claim } : undefined);
       for (const each of names) this.#bucketObjects.add(each, user);
-      boundTo.add(stringAt(bucket, "spec", "bucketClaim", "uid") ?? undefined, name);
+      boundTo.add(uid ?? undefined, name);
     }
     for (const claim of claims) {
       const { uid = "" } = claim.metadata;
       const className = stringAt(claim, "spec", "bucketClassName") ?? "";
       const objectNames = [
         ...boundTo.get(uid),
-        stringAt(claim, "status", "bucketName"),
+        stringAt(claim, "status", "bucketName") ?? stringAt(claim, "status", "boundBucketName"),
         stringAt(claim, "spec", "existingBucketName"),
         // A claim can have lost both its status and its Bucket. The name depends on the controller's version.
+        `bc-${uid}`,
         bucketNameOf("v0.2.2", uid, className),
         bucketNameOf("v0.2.0", uid, className),
       ].filter((name) => name !== null);
@@ -155,6 +165,7 @@ function userOf({ kind }: KubernetesKind, object: KubernetesObject, claim?: Obje
   return {
     object: { kind, namespace, name, deletionTimestamp, boundTo: claim && pathOf(claim) },
     createdAt: stringAt(object, "metadata", "creationTimestamp") ?? undefined,
+    isReleased: hasAnnotation(object, claimDeletedAnnotation),
     className:
       stringAt(object, "spec", "bucketClassName") ??
       stringAt(object, "spec", "storageClassName") ??

@@ -10,6 +10,7 @@ import {
   bucketClaimKind,
   bucketKind,
 } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import { servedKind } from "../../provider/models/objectstorage-v1alpha2/served-kind";
 import { CosiError } from "../../provider/util/errors";
 import { Logger } from "../../provider/util/logger";
 import { InputError } from "../input";
@@ -102,9 +103,9 @@ async function listObjects(client: KubernetesClient): Promise<ClusterObjects> {
   // An object bucket claim can name any bucket of the store, but most clusters do not have that API.
   const hasObjectBuckets = (await client.servedVersions(objectBucketKind)).length > 0;
   return {
-    buckets: await list(bucketKind),
-    claims: await list(bucketClaimKind),
-    accesses: await list(bucketAccessKind),
+    buckets: await list(await servedKind(client, bucketKind)),
+    claims: await list(await servedKind(client, bucketClaimKind)),
+    accesses: await list(await servedKind(client, bucketAccessKind)),
     objectBuckets: hasObjectBuckets ? await list(objectBucketKind) : [],
     objectBucketClaims: hasObjectBuckets ? await list(objectBucketClaimKind) : [],
   };

@@ -46,6 +46,35 @@ function classify(
 describe("inventory --claims", () => {
   const photos = inShop("photos", { spec: { bucketClassName: "gold" } });
 
+  describe("in v1alpha2", () => {
+    const spec = { bucketClaimRef: boundToPhotos.bucketClaim };
+    const bound = named("data", { spec });
+    const annotations = { "objectstorage.k8s.io/bucketclaim-being-deleted": "" };
+    const released = { metadata: { name: "data", annotations }, spec };
+
+    it("finds the claim by its Bucket, by its status, or by its UID [OS2-016] [OS2-017] [OS2-024]", () => {
+      const byStatus = inShop("photos", { status: { boundBucketName: "data" } });
+      for (const { status, claims } of [
+        classify({}, { buckets: [bound], claims: [photos] }),
+        classify({}, { claims: [byStatus] }),
+        classify({ name: "bc-u1" }, { claims: [photos] }),
+      ])
+        assert.deepEqual([status, claims?.map(({ name }) => name)], ["claimed", ["photos"]]);
+    });
+
+    it("counts a retained bucket as unclaimed only once nothing can use its Bucket [OS2-050]", () => {
+      const { status, bucketObjects } = classify({}, { buckets: [released] });
+      assert.deepEqual([status, bucketObjects?.[0]?.boundTo], ["unclaimed", "shop/photos"]);
+      const given = named("given", { spec: { existingBucketID: "data" } });
+      for (const objects of [
+        { buckets: [bound] },
+        { buckets: [released], claims: [photos] },
+        { buckets: [released, given] },
+      ])
+        assert.equal(classify({}, objects).status, "claimed");
+    });
+  });
+
   const uses: [string, Partial<StoredEntry>, Partial<ClusterObjects>][] = [
     [
       "a Bucket without a status",
