@@ -140,7 +140,7 @@ function detailsOf(role: Role, state: PlannedState): string[] {
   if (role !== "class") return [];
   const policies = ["deletionPolicy", "releasePolicy", "reclaimPolicy"];
   return policies.flatMap((field) => {
-    const policy = readable(state.inputs[field]);
+    const policy = readable(state.inputs[field] ?? valueAt(state.inputs, `spec.${field}`));
     return policy === undefined ? [] : [`${field} ${policy}`];
   });
 }

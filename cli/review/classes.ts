@@ -3,6 +3,7 @@
 import { inspectResource } from "../../policy/resources/inspected-resource";
 import { typeName } from "../../provider/models/descriptors";
 import { dynamicPrefix } from "../../provider/util/type-token";
+import { readRecord } from "../../provider/util/values";
 import { gainedOwnership, lostProtection } from "./databases";
 import type { Effect, Finding } from "./finding";
 import { parameterEffects } from "./parameters";
@@ -16,10 +17,12 @@ import { wideningFindings } from "./widening";
 /** The step of a class, with the inputs of a core resource. */
 type Edit = PlannedStep & { readonly before: PlannedState; readonly after: PlannedState };
 
+const nextKeys = "new accounts and to the next rotation of existing ones";
+
 /** What each kind of class decides. */
 const effectsByKind = new Map<string, readonly ((edit: Edit) => Effect[])[]>([
   ["BucketClass", [bucketEffects]],
-  ["BucketAccessClass", [keyEffects]],
+  ["BucketAccessClass", [keyEffects, newlyAllowedModes]],
   ["DeploymentClass", [deploymentEffects]],
   ["DeploymentAccessClass", [keyEffects]],
   ["StorageClass", [bucketEffects, keyEffects, otherExistingBucket]],
@@ -55,7 +58,10 @@ function isClass(step: PlannedStep): boolean {
 function previousClass(step: PlannedStep, classes: readonly PlannedStep[]): PlannedState | undefined {
   const name = nameOf(step.after);
   if (name === undefined || name === nameOf(step.before)) return step.before;
-  return classes.find(({ type, before }) => type === step.type && nameOf(before) === name)?.before;
+  // The type also changes with the API version.
+  const kindOf = (type: string) => type.replace(/\/[^:]+:/, ":");
+  return classes.find(({ type, before }) => kindOf(type) === kindOf(step.type) && nameOf(before) === name)
+    ?.before;
 }
 
 function nameOf(state: PlannedState | undefined): string | undefined {
@@ -76,6 +82,7 @@ function translate(step: PlannedStep, state: PlannedState): PlannedState {
         : (edited("deletionPolicy") ?? "Retain"),
     // The rules pass over the unknown parameters of a new bucket. Those of an edited class are the worst case.
     parameters: isUnknown(edited("parameters")) ? "[secret]" : edited("parameters"),
+    disallowedModes: edited("disallowedBucketAccessModes"),
   };
   return { ...state, inputs, outputs: {}, retainOnDelete: false };
 }
@@ -108,10 +115,23 @@ function deploymentEffects({ before, after }: Edit): Effect[] {
 }
 
 function keyEffects(edit: Edit): Effect[] {
-  return applyingTo(
-    "new accounts and to the next rotation of existing ones",
-    widerAccess(edit, "BucketAccess"),
-  );
+  return applyingTo(nextKeys, widerAccess(edit, "BucketAccess"));
+}
+
+/** OS2-015: a class of v1alpha2 can forbid modes for each category, such as `objectData`. */
+function newlyAllowedModes({ before, after }: Edit): Effect[] {
+  const modesOf = ({ inputs }: PlannedState) =>
+    Object.entries(readRecord(inputs["disallowedModes"])).flatMap(([category, modes]) =>
+      [modes].flat().map((mode) => `${readable(mode) ?? "a hidden mode"} for ${category}`),
+    );
+  const stillForbidden = modesOf(after);
+  const allowed = isHidden(before.inputs["disallowedModes"])
+    ? ["more modes"]
+    : modesOf(before).filter((mode) => !stillForbidden.includes(mode));
+  if (allowed.length === 0) return [];
+  const what = `an access of this class may ask for ${allowed.join(", ")}`;
+  const why = "disallowedBucketAccessModes changed";
+  return applyingTo(nextKeys, [{ category: "access-widening", what, why }]);
 }
 
 /** A StorageClass that names a bucket gives each of its claims a key for that bucket. */

@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
 import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import { digest } from "../../provider/util/values";
 import { declareClassPolicy } from "../kubernetes/class-policy";
 import { rejectInMode } from "../kubernetes/controller-mode";
 import {
@@ -27,14 +28,17 @@ import { warnOfInvalidParameters } from "./class-warning";
 
 const deletionPolicies = ["Retain", "Delete"] as const;
 const authenticationTypes = ["Key", "IAM"] as const;
+const serviceAccount = "ServiceAccount";
 
 interface ClassArgs extends Partial<ClassDriverArgs>, MetadataArgs {
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
 }
 
-interface ClassKind {
+export interface ClassKind {
   readonly kind: KubernetesKind;
   readonly resourceType: string;
+  /** OS2-014, OS2-015: the fields are in an immutable `spec`, and `IAM` is called `ServiceAccount`. */
+  readonly isV1alpha2?: boolean;
 }
 
 /** The fields of a class that the program declares or looks up. */
@@ -68,7 +72,7 @@ export function writeBucketClass(
   );
   const warnings = policy.apply((): string[] => []);
   const changeWarning = policy.apply((value) => ({
-    field: "deletionPolicy",
+    field: kind.isV1alpha2 === true ? "spec.deletionPolicy" : "deletionPolicy",
     value,
     text:
       `the policy ${value} applies only to new claims. For an existing one, set spec.deletionPolicy on its Bucket, ` +
@@ -88,12 +92,16 @@ export function writeAccessClass(
 ): AccessClassValues {
   const common = commonClassFields(scope, args, kind);
   warnOfInvalidParameters(scope, args, "grant");
+  const { isV1alpha2 = false } = kind;
   const checked = validateInput(scope, args.authenticationType, (text: string) =>
-    authenticationType(requireValue("authenticationType", text)),
+    authenticationType(
+      requireValue("authenticationType", isV1alpha2 && text === serviceAccount ? "IAM" : text),
+    ),
   );
   const type = checked.apply(({ value }) => value);
   const warnings = checked.apply((known) => known.warnings);
-  const className = writeClass(scope, args, kind, common, { authenticationType: type }, { warnings });
+  const written = isV1alpha2 ? type.apply((value) => (value === "IAM" ? serviceAccount : value)) : type;
+  const className = writeClass(scope, args, kind, common, { authenticationType: written }, { warnings });
   return { ...common, className, authenticationType: type };
 }
 
@@ -120,19 +128,32 @@ function commonClassFields(
 function writeClass(
   scope: ObjectScope,
   args: ClassArgs,
-  { kind }: ClassKind,
+  { kind, isV1alpha2 = false }: ClassKind,
   { driverName, parameters }: Omit<ClassValues, "className">,
   fields: Record<string, pulumi.Input<unknown>>,
   notices: Pick<GuardArgs, "warnings" | "changeWarning">,
 ): pulumi.Output<string> {
-  const guard = guardName(scope, kind, { ...notices, remembered: { driverName } });
   // A plain map stays plain, so that one secret or unknown value does not hide the others.
   const isPending = pulumi.Output.isInstance(args.parameters) || args.parameters instanceof Promise;
   const written = isPending ? parameters.apply(unlessEmpty) : unlessEmpty(args.parameters);
-  guardedResource(scope, guard, {
-    fields: { driverName: guard.remembered["driverName"], ...fields, parameters: written },
-  });
+  const terms = { ...fields, parameters: written };
+  const remembered = { driverName, ...(isV1alpha2 && { terms: shortDigest(terms) }) };
+  const guard = guardName(scope, kind, { ...notices, remembered });
+  const spec = { driverName: guard.remembered["driverName"], ...terms };
+  // Pulumi previews a replacement as a dry run over the old object, which the API server would reject. An edit changes
+  // the guard, so this absent field is then unknown, and the dry run is skipped.
+  const status = guard.resource.drift.apply(() => undefined);
+  guardedResource(
+    scope,
+    guard,
+    isV1alpha2 ? { fields: { spec, status }, hasImmutableSpec: true } : { fields: spec },
+  );
   return stableName(guard, args);
+}
+
+/** It is short, because the parameters may be secret. */
+function shortDigest(terms: Record<string, pulumi.Input<unknown>>): pulumi.Output<string> {
+  return pulumi.unsecret(pulumi.output(terms).apply((known) => digest(known).slice(0, 6)));
 }
 
 /** OS1-008, DEP-091: the policy is case-sensitive, because controllers compare it exactly. */

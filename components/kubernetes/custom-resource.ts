@@ -98,6 +98,8 @@ export interface CustomResourceArgs {
    * state, so adding or removing a field in a later release would replace every object.
    */
   readonly immutable?: Record<string, pulumi.Input<unknown>>;
+  /** The API server rejects every edit of `spec`, so any difference replaces the object. */
+  readonly hasImmutableSpec?: boolean;
   /**
    * Set if the CRD has mutually exclusive fields. Pulumi previews a replacement as a dry-run apply over the old
    * object. With its default random field manager, the server would merge old and new fields and reject the result.
@@ -176,6 +178,7 @@ export function customResource(
     namespace = guard.namespace,
     fields,
     immutable,
+    hasImmutableSpec,
     exclusiveFields,
     dependsOn = [],
     transformations = [],
@@ -200,6 +203,7 @@ export function customResource(
     dependsOn: [guard.resource, ...dependsOn].filter((resource) => resource !== undefined),
     ...ignoreChangesFor(scope, argumentPaths(fields)),
     ...(immutable === undefined ? {} : { replacementTrigger: immutable }),
+    ...(hasImmutableSpec === true ? { replaceOnChanges: ["spec"] } : {}),
     deleteBeforeReplace: true,
     transformations: [mergingMetadata(scope, managed, identity), ...transformations],
     customTimeouts: { delete: deleteTimeout },

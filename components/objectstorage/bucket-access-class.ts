@@ -9,6 +9,7 @@ import { ComponentResource, guardedArguments } from "../kubernetes/component-res
 import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
+import { classKind, type ClassVersionArgs } from "./class-version";
 import { createScope } from "./installation";
 
 /** {@link BucketAccessClassOptions} with the `driver` that direct mode requires. */
@@ -17,8 +18,8 @@ export interface BucketAccessClassArgs
 
 /** Arguments of a {@link BucketAccessClass}. Direct mode requires `driver`, and controller mode requires `driverName`. */
 export interface BucketAccessClassOptions
-  extends Partial<ClassDriverArgs>, ModeArgs, MetadataArgs, ClusterArgs {
-  /** How workloads authenticate: `Key`, or `IAM` for service accounts. */
+  extends Partial<ClassDriverArgs>, ModeArgs, ClassVersionArgs, MetadataArgs, ClusterArgs {
+  /** How workloads authenticate: `Key`, or `IAM` for service accounts. v1alpha2 also accepts its own name for `IAM`, `ServiceAccount`. */
   authenticationType: pulumi.Input<Suggested<AuthenticationType>>;
   /**
    * Parameters for the driver, sent unchanged when access is granted.
@@ -29,7 +30,7 @@ export interface BucketAccessClassOptions
 }
 
 /**
- * A BucketAccessClass (objectstorage.k8s.io/v1alpha1). Changes do not affect existing accesses.
+ * A BucketAccessClass (objectstorage.k8s.io). Changes do not affect existing accesses.
  *
  * @example
  * ```ts
@@ -61,10 +62,7 @@ export class BucketAccessClass extends ComponentResource {
       opts,
       ignorable: ["authenticationType", "parameters"],
     });
-    const written = writeAccessClass(scope, args, {
-      kind: bucketAccessClassKind,
-      resourceType: "cosi.Bucket",
-    });
+    const written = writeAccessClass(scope, args, classKind(scope, args, bucketAccessClassKind));
     this.mode = scope.installation.mode;
     this.className = written.className;
     this.driverName = written.driverName;

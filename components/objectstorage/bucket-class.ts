@@ -10,13 +10,15 @@ import { ComponentResource, guardedArguments } from "../kubernetes/component-res
 import type { ModeArgs } from "../kubernetes/controller-mode";
 import type { MetadataArgs } from "../kubernetes/custom-resource";
 import type { ClusterArgs } from "../kubernetes/installation";
+import { classKind, type ClassVersionArgs } from "./class-version";
 import { createScope } from "./installation";
 
 /** {@link BucketClassOptions} with the `driver` that direct mode requires. */
 export interface BucketClassArgs extends Omit<BucketClassOptions, keyof ClassDriverArgs>, ClassDriverArgs {}
 
 /** Arguments of a {@link BucketClass}. Direct mode requires `driver`, and controller mode requires `driverName`. */
-export interface BucketClassOptions extends Partial<ClassDriverArgs>, ModeArgs, MetadataArgs, ClusterArgs {
+export interface BucketClassOptions
+  extends Partial<ClassDriverArgs>, ModeArgs, ClassVersionArgs, MetadataArgs, ClusterArgs {
   /**
    * Whether deleting a claim deletes its bucket: `Retain` or `Delete`.
    *
@@ -32,7 +34,7 @@ export interface BucketClassOptions extends Partial<ClassDriverArgs>, ModeArgs, 
 }
 
 /**
- * A BucketClass (objectstorage.k8s.io/v1alpha1). Existing buckets keep the values they were created with, except that
+ * A BucketClass (objectstorage.k8s.io). Existing buckets keep the values they were created with, except that
  * in direct mode `Retain` reaches the claims without a policy of their own.
  *
  * @example
@@ -67,7 +69,7 @@ export class BucketClass extends ComponentResource {
       opts,
       ignorable: ["deletionPolicy", "parameters"],
     });
-    const written = writeBucketClass(scope, args, { kind: bucketClassKind, resourceType: "cosi.Bucket" });
+    const written = writeBucketClass(scope, args, classKind(scope, args, bucketClassKind));
     this.driver = args.driver;
     this.mode = scope.installation.mode;
     this.className = written.className;

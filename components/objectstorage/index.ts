@@ -8,6 +8,7 @@ export { Bucket, type BucketArgs, type BucketClaimReference } from "./bucket";
 export { BucketMirror, type BucketMirrorArgs } from "./bucket-mirror";
 export { BucketClaim, type BucketClaimArgs } from "./bucket-claim";
 export { BucketClass, type BucketClassArgs, type BucketClassOptions } from "./bucket-class";
+export type { ClassApiVersion, ClassVersionArgs } from "./class-version";
 export type { ClassDriverArgs } from "../claimed/class-driver";
 export type { MetadataArgs } from "../kubernetes/custom-resource";
 export type { ClusterArgs, InstallOptions } from "../kubernetes/installation";

@@ -6,6 +6,8 @@ import type { KubernetesKind } from "../../kubernetes/object";
 import { diffResult } from "../../kubernetes/recorded";
 import { requireOwnedForDelete } from "../../kubernetes/foreign-object";
 import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { UnservedVersionError } from "../../kubernetes/unserved-version";
+import { apiVersion as v1alpha2 } from "../../models/objectstorage-v1alpha2/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
 
@@ -71,13 +73,19 @@ export function createProvider(ctx: RunContext) {
 
     async delete(_id, { kubernetes, kind, object, owner }) {
       const client = await ctx.clusters.connect(kubernetes ?? {});
-      const found = await client.get(kind, object);
+      const found = await client.get(kind, object).catch(ignoreIfUpgraded);
       requireOwnedForDelete(ctx.identity, kind, object, found, object.uid ?? "", { owner, kubernetes });
     },
   });
 }
 
 export const provider = createProvider(processContext);
+
+/** OS2-060: the upgrade to v1alpha2 has deleted a class with its CRD. A class has no data or key to leave behind. */
+function ignoreIfUpgraded(error: unknown): undefined {
+  if (error instanceof UnservedVersionError && error.served.includes(v1alpha2)) return undefined;
+  throw error;
+}
 
 function outputsOf(inputs: DeletionGuardInputs): DeletionGuardInputs {
   return { ...inputs, kubernetes: targetOutput(inputs.kubernetes) };

@@ -12,9 +12,12 @@ import { identityChanges, keepNamed } from "../../kubernetes/identity";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { warnOfMissingNamespace } from "../../kubernetes/missing-namespace";
 import { namespaceProblem, objectNameProblem } from "../../kubernetes/names";
-import { pathOf, type KubernetesKind } from "../../kubernetes/object";
+import { describe, pathOf, type KubernetesKind } from "../../kubernetes/object";
 import { belongsToStack } from "../../kubernetes/ownership";
 import { type KubernetesTarget, targetOutput } from "../../kubernetes/target";
+import { UnservedVersionError } from "../../kubernetes/unserved-version";
+import { apiVersion as v1alpha1 } from "../../models/objectstorage-v1alpha1/kinds";
+import { apiVersion as v1alpha2 } from "../../models/objectstorage-v1alpha2/kinds";
 import { rejectRevertedRename } from "../../pulumi/reverted-rename";
 import type { DeclaredGrant } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
@@ -65,7 +68,7 @@ export interface ProgramClaim extends DeclaredClaim {
 }
 
 export interface ChangeWarning {
-  /** A top-level field of the object. */
+  /** The path of a field of the object, with dots. */
   field: string;
   value: string;
   text: string;
@@ -118,12 +121,14 @@ export class NameGuard extends DynamicResource {
   declare readonly copied: pulumi.Output<Copied>;
   /** The `told` input with recorded values filled in. */
   declare readonly told: pulumi.Output<Record<string, string>>;
+  /** No input has this name, so it is unknown in a preview that creates or updates the guard. */
+  declare readonly drift: pulumi.Output<string[]>;
 
   /** @internal */
   static readonly __pulumiType = "pulumi-nodejs:dynamic/cosi/kubernetes:NameGuard";
 
   constructor(name: string, args: NameGuardArgs, opts?: pulumi.CustomResourceOptions) {
-    const props = { ...args, warnings: args.warnings ?? [] };
+    const props = { ...args, warnings: args.warnings ?? [], drift: undefined };
     super("cosi/kubernetes", "NameGuard", "kubernetes/name-guard", name, props, opts);
   }
 }
@@ -214,7 +219,9 @@ export function createProvider(ctx: RunContext) {
       }
       const problem = ctx.objectWriters.problemOf(inputs, client.server);
       if (problem !== undefined) throw new RejectedError("DuplicateName", problem);
-      const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]);
+      const found = await requireNameAvailable(ctx.identity, client, inputs.kind, inputs, [inputs]).catch(
+        adviseApiVersion,
+      );
       if (found !== undefined) await rejectRevertedRename(ctx, inputs.kind, inputs);
       await warnOfMissingNamespace(ctx.log, client, inputs);
       return { id: idOf(inputs), outs: outputsOf({ ...inputs, uid: found?.metadata.uid ?? null }) };
@@ -247,13 +254,27 @@ export function createProvider(ctx: RunContext) {
       const uid = (isOwned ? found?.metadata.uid : undefined) ?? props.uid ?? null;
       // Without a diff, the stored value is that of the create.
       const { changeWarning: stored } = props;
-      const changeWarning = stored && { ...stored, value: stringAt(found, stored.field) ?? stored.value };
+      const changeWarning = stored && {
+        ...stored,
+        value: stringAt(found, ...stored.field.split(".")) ?? stored.value,
+      };
       return outputsOf({ ...props, uid, drift, ...(changeWarning && { changeWarning }) });
     },
   });
 }
 
 export const provider = createProvider(processContext);
+
+/** The version of a COSI class is an argument, because it is part of the type of the Kubernetes provider's resource. */
+function adviseApiVersion(error: unknown): never {
+  if (!(error instanceof UnservedVersionError) || !error.kind.kind.endsWith("Class")) throw error;
+  const served = error.served.find((version) => [v1alpha1, v1alpha2].includes(version));
+  if (served === undefined) throw error;
+  throw new RejectedError("UnusableCrd", [
+    `${describe(error.kind, error.reference)} ${error.problem}`,
+    `In controller mode, give the class apiVersion: "${served}".`,
+  ]);
+}
 
 /** A secret copy stays secret even if its source no longer is. */
 function withSecretValue(copy: Copied | null): Copied | null {

@@ -101,6 +101,31 @@ describe("the review of a class", () => {
     assert.deepEqual(categories(edit(storageClass, readOnly, { metadata: { name: "silver" } })), []);
   });
 
+  describe("of v1alpha2 [OS2-015]", () => {
+    const type = accessClass.replace("v1alpha1", "v1alpha2");
+    const withSpec = (spec: object) => ({ ...gold, spec });
+    const replaced = (before: object, after: object) =>
+      step("replace", type, "c", withSpec(before), withSpec(after));
+
+    it("compares the class with the one of v1alpha1 that it follows", () => {
+      const removed = step("delete", accessClass, "c", { ...gold, ...readOnly });
+      const created = (spec: object) => step("create", type, "c", undefined, withSpec(spec));
+      assert.deepEqual(categories(created({}), removed), ["access-widening"]);
+      assert.deepEqual(categories(created(readOnly), removed), []);
+    });
+
+    it("reports a mode that is no longer disallowed, but not one that newly is", () => {
+      const without = (...objectData: string[]) => ({ disallowedBucketAccessModes: { objectData } });
+      const [strict, loose] = [without("ReadWrite", "WriteOnly"), without("ReadWrite")];
+      assert.match(
+        findingsOf(replaced(strict, loose))[0]?.what ?? "",
+        /may ask for WriteOnly for objectData;/,
+      );
+      assert.deepEqual(categories(replaced(loose, {})), ["access-widening"]);
+      assert.deepEqual(categories(replaced(loose, strict)), []);
+    });
+  });
+
   it("counts hidden parameters as the worst case, unless they are unchanged", () => {
     assert.deepEqual(categories(edit(accessClass, readOnly, of(unknownText))), ["access-widening"]);
     assert.ok(categories(edit(bucketClass, {}, of(unknownText))).includes("data-loss"));
