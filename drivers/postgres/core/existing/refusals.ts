@@ -38,11 +38,9 @@ export function refusalOf(
     return refused(`the server has no ${name}`, "name the role that owns the application's objects");
   const powers = powersOf(pair.role, role).slice(0, MAX_NAMED);
   if (powers.length > 0) {
-    const statements = powers.flatMap(({ statement }) => statement ?? []).join("; ");
-    const change = statements === "" ? "" : `have a superuser run \`${statements}\`, or `;
     return refused(
       `a login would have all rights of ${name}, which ${powers.map(({ fact }) => fact).join(", and ")}`,
-      `${change}give the application's objects to a role without such rights, and name that role`,
+      `${changeAdvice(role, powers)}give the application's objects to a role without such rights, and name that role`,
     );
   }
   if (role.canConnect) return undefined;
@@ -50,6 +48,15 @@ export function refusalOf(
     `${name} cannot connect to the database`,
     "check both names, the role's privilege CONNECT, and the database's ALLOW_CONNECTIONS",
   );
+}
+
+/** A superuser gets no statement to paste, because it may be the server's only one. */
+function changeAdvice({ reached }: ExistingRole, powers: readonly Power[]): string {
+  const statements = powers.flatMap(({ statement }) => statement ?? []).join("; ");
+  if (statements === "") return "";
+  return reached.some(({ through, attributes }) => through === undefined && attributes.includes("SUPERUSER"))
+    ? "remove those rights if the server has another superuser, or "
+    : `have a superuser run \`${statements}\`, or `;
 }
 
 /** What an inspection reports about the role that a login acts as. */

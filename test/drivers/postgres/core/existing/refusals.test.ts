@@ -39,11 +39,11 @@ describe("the refusal of an existing role", () => {
   it("names every right, with the statements that change the role", () => {
     assert.equal(
       refusal(
-        { ...itself, attributes: ["SUPERUSER", "CREATEDB", "BYPASSRLS"] },
-        group("far", { attributes: ["REPLICATION"] }, "near"),
+        { ...itself, attributes: ["CREATEROLE", "CREATEDB", "BYPASSRLS"] },
+        group("far", { attributes: ["SUPERUSER"] }, "near"),
       ),
-      'a login would have all rights of role "wiki", which has SUPERUSER, BYPASSRLS, and is a member of "far" (that role ' +
-        `has REPLICATION); have a superuser run \`ALTER ROLE "wiki" NOSUPERUSER NOBYPASSRLS; ${revoke("near")}\`, or ${ANOTHER_ROLE}`,
+      'a login would have all rights of role "wiki", which has CREATEROLE, BYPASSRLS, and is a member of "far" (that role ' +
+        `has SUPERUSER); have a superuser run \`ALTER ROLE "wiki" NOCREATEROLE NOBYPASSRLS; ${revoke("near")}\`, or ${ANOTHER_ROLE}`,
     );
   });
 
@@ -60,6 +60,14 @@ describe("the refusal of an existing role", () => {
           `(that role ${fact}); have a superuser run \`${revoke(reached.name)}\``,
         ),
       );
+  });
+
+  it("prints no statement that could demote the server's only superuser", () => {
+    assert.equal(
+      refusal({ ...itself, attributes: ["SUPERUSER"] }, group("staff")),
+      'a login would have all rights of role "wiki", which has SUPERUSER; remove those rights if the server has ' +
+        `another superuser, or ${ANOTHER_ROLE}`,
+    );
   });
 
   it("advises no change of the administrator", () => {

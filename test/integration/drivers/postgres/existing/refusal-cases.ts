@@ -18,7 +18,9 @@ export function describeRefusals(current: () => ExistingServer): void {
       };
       const join = `GRANT ${near} TO ${app.user}`;
       for (const attribute of ["SUPERUSER", "CREATEROLE", "REPLICATION", "BYPASSRLS"]) {
-        await followed(`ALTER ROLE ${app.user} ${attribute}`, `which has ${attribute};`);
+        if (attribute === "SUPERUSER")
+          await pg.refusal(() => pg.grant({ ...app, user: "postgres" }), /which has SUPERUSER[^`]*$/);
+        else await followed(`ALTER ROLE ${app.user} ${attribute}`, `which has ${attribute};`);
         await followed(`ALTER ROLE ${far} ${attribute}; ${join}`, `member of "${far}" .*has ${attribute}`);
         await pg.superuser.query(`ALTER ROLE ${far} NO${attribute}`);
       }
