@@ -1,5 +1,6 @@
 // Tries the S3 keys that no driver checks: those of controller mode, of other drivers and of `existingAccount`.
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
+import { reportedAuthority, reportedPathStyle } from "../../provider/contracts/credentials/reported";
 import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
 import { isUnchecked, type Unknown } from "../../provider/keys/lineage";
 import { retainedAccount } from "../../provider/resources/bucket-access/adopting/existing-account";
@@ -173,8 +174,9 @@ function keyOf(access: StoredAccess) {
     region: credentials.region ?? written["AWS_REGION"] ?? "us-east-1",
     bucket: storeBucketName({ ...ids, given }, credentials) || requestedName,
     prefix: parameters?.["prefix"] ?? recordedRights(access).prefix,
-    pathStyle: written["S3_FORCE_PATH_STYLE"] === "false" ? false : pathStyle,
-    caBundle: caBundle ?? written["ca.crt"],
+    pathStyle:
+      written["S3_FORCE_PATH_STYLE"] === "false" ? false : (pathStyle ?? reportedPathStyle(credentials)),
+    caBundle: caBundle ?? written["ca.crt"] ?? reportedAuthority(credentials),
   };
 }
 

@@ -1,3 +1,4 @@
+import { reportedPathStyle } from "../../provider/contracts/credentials/reported";
 import { isAmazonEndpoint } from "../../provider/driver/s3-settings";
 import { requireS3, tokenFileOf } from "../../provider/resources/bucket-access/credentials/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/credentials/secret-layouts";
@@ -24,7 +25,8 @@ export function extraKeys(
 ): Record<string, string> {
   const { protocol, endpoint, webIdentity } = access.credentials;
   if (names.length > 0) requireS3("extraKeys", [protocol]);
-  const byPath = pathStyle ?? (endpoint !== null && !isAmazonEndpoint(endpoint));
+  const byPath =
+    pathStyle ?? reportedPathStyle(access.credentials) ?? (endpoint !== null && !isAmazonEndpoint(endpoint));
   return {
     ...(names.includes("aws-environment") || webIdentity !== undefined ? awsEnvironment(access) : {}),
     // The AWS SDKs have no variable for this (aws-sdk-js-v3#7136), so the workload passes it to its client.

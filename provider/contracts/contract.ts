@@ -1,8 +1,9 @@
-import type { Message } from "../util/errors";
+import type { ErrorCode, Message } from "../util/errors";
 
 /** The supported contracts. Each has one adapter in this folder. */
 export const contractNames = [
   "cosi.v1alpha1",
+  "cosi.v1alpha2",
   "cosi-2020-07",
   "cosi-2020-02",
   "deployment.v1alpha1",
@@ -19,6 +20,8 @@ export type Verb = "identify" | "create" | "delete" | "grant" | "revoke" | "stat
 export interface InterpretedError {
   /** The effective gRPC code. A named error can override the code that the driver sent. */
   readonly code: number;
+  /** @default "DriverCallFailed" */
+  readonly errorCode?: ErrorCode;
   /** The contract's name for the error, such as `CREATE_INVALID_PROTOCOL`. */
   readonly name?: string;
   /** If set, the call counts as successful and this warning is shown. */
@@ -40,6 +43,10 @@ export interface UnaryMethod<Request, Reply> {
   readonly encode: (request: Request) => Uint8Array;
   /** @throws Error if the bytes are malformed. */
   readonly decode: (bytes: Uint8Array) => Reply;
+  /** The RPC only derives an ID from a name. It reaches no store, so a failed attempt has had no effect. */
+  readonly onlyNames?: boolean;
+  /** The trailer to return as {@link CallResult.trailer}. */
+  readonly trailer?: string;
   /** Interprets an error status, for contracts with named errors. Secrets in `message` are already masked. */
   readonly readError?: (code: number, message: string) => InterpretedError;
 }
@@ -65,6 +72,8 @@ export interface CallTarget {
   readonly resumes?: readonly string[] | undefined;
   /** Idempotency key, for contracts whose requests do not name the resource. */
   readonly request?: string;
+  /** The name of the account, for contracts whose grant has only its ID. */
+  readonly accountName?: string;
   /** Maximum wait for an operation that the driver reports as in progress. @default 600 */
   readonly inProgressTimeoutSeconds?: number | undefined;
   /** Caps the Driver's timeouts for this call. */
@@ -78,6 +87,7 @@ export interface CallResult<Reply> {
   readonly reply: Reply;
   /** True if an earlier attempt of this call may also have taken effect. */
   readonly repeatedAfterUnknown: boolean;
+  readonly trailer?: string | undefined;
 }
 
 /** Handles the connection, identity check, deadlines, retries, locking and redaction for the adapters. */
@@ -88,6 +98,8 @@ export interface Caller {
     request: Request,
     target: CallTarget,
   ): Promise<CallResult<Reply>>;
+  /** @throws DriverCallError if the driver is unreachable. */
+  identity(): Promise<DriverIdentity | null>;
 }
 
 /** The protocol that workloads use to access a bucket. */
@@ -141,6 +153,10 @@ export interface CreateBucketRequest extends CallContext {
   readonly parameters: Readonly<Record<string, string>>;
   /** @default "private" */
   readonly anonymousAccess?: AnonymousAccess;
+  /** The bucket's ID, if the request only sends its parameters again. */
+  readonly bucketId?: string | undefined;
+  /** The request repeats an unconfirmed create, only so that the bucket can be deleted. */
+  readonly isLookup?: boolean | undefined;
 }
 
 /** A call for an existing bucket. */
@@ -214,6 +230,8 @@ export interface GrantedAccess {
 export interface RevokeAccessRequest extends BucketContext, AccessTerms {
   readonly bucketId: string;
   readonly accountId: string;
+  /** @default "Key" */
+  readonly authenticationType?: AuthenticationType;
   /** The parameters that the access was granted with. */
   readonly context: Readonly<Record<string, string>>;
   /** The element of {@link GrantedAccess.issued} to revoke. */
@@ -233,6 +251,12 @@ export interface DriverClient {
   deleteBucket(request: DeleteBucketRequest, target: CallTarget): Promise<CallResult<void>>;
   grantAccess(request: GrantAccessRequest, target: CallTarget): Promise<CallResult<GrantedAccess>>;
   revokeAccess(request: RevokeAccessRequest, target: CallTarget): Promise<CallResult<void>>;
+  /** The ID that a create of this name gets. Creates nothing. Absent if only the create returns the ID. */
+  bucketIdOf?(request: CreateBucketRequest, target: CallTarget): Promise<string>;
+  /** Fails with NOT_FOUND for a missing bucket. Absent if the contract cannot read a bucket. */
+  getBucket?(request: DeleteBucketRequest, target: CallTarget): Promise<BucketInfo | null>;
+  /** Fails with UNIMPLEMENTED if the driver serves an incompatible draft under the contract's name. */
+  checkDialect?(target: CallTarget): Promise<void>;
   /** Absent if the contract has no status RPC. A resource is then ready once it is created. */
   readiness?(request: { readonly bucketId: string }, target: CallTarget): Promise<CallResult<Readiness>>;
 }

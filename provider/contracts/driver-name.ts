@@ -48,3 +48,11 @@ export const bundledDriverName = "s3.pulumi-cosi.dev";
 
 /** The name of `deployment-driver-postgres`, unless `POSTGRES_DRIVER_NAME` changes it. */
 export const postgresDriverName = "postgres.pulumi-cosi.dev";
+
+/** For the contracts whose drivers report their own name. */
+export const reportedNaming: DriverNaming = {
+  format: driverNameFormat,
+  problem: (name) =>
+    isDriverName(name) ? undefined : `is ${JSON.stringify(name)}, but must have ${driverNameFormat}`,
+  ownName: (recorded) => recorded,
+};

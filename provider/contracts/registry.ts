@@ -8,11 +8,13 @@ import {
 } from "./contract";
 import { cosi202002 } from "./cosi-2020-02/adapter";
 import { cosi202007 } from "./cosi-2020-07/adapter";
+import { cosiV1alpha2 } from "./cosi-v1alpha2/adapter";
 import { cosiV1alpha1, databaseV1alpha1, deploymentV1alpha1 } from "./v1alpha1-adapter";
 import { bucketTerms } from "./traits";
 
 const contracts: Readonly<Record<ContractName, Contract>> = {
   "cosi.v1alpha1": cosiV1alpha1,
+  "cosi.v1alpha2": cosiV1alpha2,
   "cosi-2020-07": cosi202007,
   "cosi-2020-02": cosi202002,
   "deployment.v1alpha1": deploymentV1alpha1,

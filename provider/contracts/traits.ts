@@ -65,6 +65,10 @@ export type ContractTraits = Pick<
   readonly takesStoreKeys: boolean;
   /** A grant does not return the account's ID in the store, which the extension's calls need. */
   readonly hidesAccountIds: boolean;
+  /** An ID comes from a call of its own, and can be longer than other strings. It may differ from that of the family's other contract. */
+  readonly generatesIds: boolean;
+  /** A grant has fields for the access mode and the ServiceAccount, so they need no capability of the extension. */
+  readonly namesRights: boolean;
 };
 
 /** The traits that a contract has or lacks. */
@@ -82,6 +86,8 @@ const ofV1alpha1 = {
   translatesRequests: false,
   takesStoreKeys: false,
   hidesAccountIds: false,
+  generatesIds: false,
+  namesRights: false,
 };
 const ofCosi = {
   ...ofV1alpha1,
@@ -97,6 +103,8 @@ const ofProposals = {
   idsAreNames: true,
   hasIdentityCall: false,
   translatesRequests: true,
+  generatesIds: false,
+  namesRights: false,
   hasS3Features: false,
   hasLogins: false,
   terms: bucketTerms,
@@ -113,6 +121,7 @@ const ofDeployments = {
 /** Separate from the adapters, so that programs do not load the generated messages. */
 export const contractTraits = {
   "cosi.v1alpha1": ofCosi,
+  "cosi.v1alpha2": { ...ofCosi, generatesIds: true, namesRights: true },
   "cosi-2020-07": {
     ...ofProposals,
     family: "2020-07",
@@ -137,6 +146,11 @@ export const contractTraits = {
 /** Returns `undefined` for an invalid name or an unknown value. */
 export function traitsOf(name: ContractName | undefined): ContractTraits | undefined {
   return name !== undefined && contractNames.includes(name) ? contractTraits[name] : undefined;
+}
+
+/** The contract of a family that all releases have, and that a stored ID has unless it is marked. */
+export function firstOfFamily(name: ContractName): ContractName {
+  return contractNames.find((other) => contractTraits[other].family === contractTraits[name].family) ?? name;
 }
 
 /** Ask this instead of comparing a contract's name, so that no check skips a new contract. False for an unknown value. */

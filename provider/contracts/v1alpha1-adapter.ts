@@ -5,7 +5,7 @@ import {
   S3SignatureVersion,
   type Protocol,
 } from "../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { driverNameFormat, isDriverName } from "./driver-name";
+import { reportedNaming } from "./driver-name";
 import type {
   BucketInfo,
   Caller,
@@ -36,12 +36,7 @@ export interface WireNames {
 const generatedNoun = /Bucket|Deployment/;
 
 const commonTraits = {
-  naming: {
-    format: driverNameFormat,
-    problem: (name) =>
-      isDriverName(name) ? undefined : `is ${JSON.stringify(name)}, but must have ${driverNameFormat}`,
-    ownName: (recorded) => recorded,
-  },
+  naming: reportedNaming,
   plainTextToLoopback: false,
   namesProtocol: false,
 } satisfies Partial<Contract>;

@@ -16,6 +16,7 @@ import { attemptCall } from "./call/attempt";
 import { recoveryOf, rpcName } from "./call/codes";
 import { ConnectFailure } from "./connect/connect-failure";
 import { RetryState, type FailedAttempt } from "./call/retry-state";
+import { withDialectCheck } from "./call/dialect";
 import { DriverCallError, type Failure } from "./call/driver-call-error";
 import { verifyDriver, withRequiredIds } from "./call/guard";
 import { Progress } from "./progress";
@@ -64,7 +65,7 @@ export class Connection implements Caller {
   ) {
     this.#settings = settings;
     this.#contract = contractOf(settings.contract);
-    this.client = withRequiredIds(this.#contract.client(this));
+    this.client = withRequiredIds(withDialectCheck(this.#contract.client(this)));
   }
 
   /**
@@ -136,7 +137,7 @@ export class Connection implements Caller {
       const result = await this.pool.withCallSlot(this.#settings, () =>
         this.#attempt(method, body, target, retries),
       );
-      if ("reply" in result) return { reply: result.reply, repeatedAfterUnknown: retries.outcomeUnknown };
+      if ("reply" in result) return { ...result, repeatedAfterUnknown: retries.outcomeUnknown };
       retries.fail(result);
       const done = result.failure.reading?.done;
       if (done !== undefined)
@@ -167,7 +168,7 @@ export class Connection implements Caller {
     body: Uint8Array,
     target: CallTarget,
     retries: RetryState,
-  ): Promise<{ reply: Reply } | FailedAttempt> {
+  ): Promise<Pick<CallResult<Reply>, "reply" | "trailer"> | FailedAttempt> {
     const { last } = retries;
     let session: Session;
     try {
@@ -189,6 +190,7 @@ export class Connection implements Caller {
     }
     // Waiting for the lock or the connection may have exhausted the budget.
     if (last !== undefined && retries.isExhausted()) throw retries.error(last);
+    const received: { trailer?: string | undefined } = {};
     const result = await attemptCall(
       this.pool.log,
       {
@@ -202,17 +204,19 @@ export class Connection implements Caller {
         requiresRecord: target.requiresRecord,
         resumes: target.resumes,
         request: target.request,
+        accountName: target.accountName,
         onTrailers: (trailers) => {
+          if (method.trailer !== undefined) received.trailer = trailers.get(method.trailer)[0]?.toString();
           for (const warning of trailers.get(warningMetadata))
             this.pool.log.warn(this.#contract.terms.object, target.bucket, warning.toString());
         },
-        store: storeScope.getStore(),
+        store: method.onlyNames === true ? undefined : storeScope.getStore(),
         timeoutMilliseconds: this.#deadlineOf(target, retries),
       },
       method,
       body,
     );
-    if ("reply" in result) return result;
+    if ("reply" in result) return { ...result, ...received };
     // A certificate that is rejected or not trusted fails before any change.
     if (
       (result.code === status.UNAUTHENTICATED || result.noEffect === true) &&

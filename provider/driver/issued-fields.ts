@@ -1,6 +1,7 @@
 import type { GrantedAccess } from "../contracts/contract";
-import type { DriverReference } from "./reference";
+import { type DriverReference, sharesIds } from "./reference";
 import { hasNoLimits, mapBytes, maximumMapBytes, maximumStringBytes } from "../contracts/fields/limits";
+import { hasTrait } from "../contracts/traits";
 import type { Logger } from "../util/logger";
 
 /** The bucket id format of cosi.v1alpha2. */
@@ -20,7 +21,7 @@ export interface IssuedId {
 /** An oversized id is only a warning, because rejecting it would leave a resource that cannot be deleted. */
 export function warnOfLongId(log: Logger, { kind, name, field, id, driver }: IssuedId): boolean {
   const bytes = Buffer.byteLength(id);
-  if (hasNoLimits(driver) || bytes <= maximumStringBytes) return false;
+  if (hasNoLimits(driver) || hasTrait(driver, "generatesIds") || bytes <= maximumStringBytes) return false;
   log.warn(
     kind,
     name,
@@ -31,7 +32,7 @@ export function warnOfLongId(log: Logger, { kind, name, field, id, driver }: Iss
 
 /** Warns once per run and driver about bucket ids that cosi.v1alpha2 would reject. */
 function warnOfOddId(log: Logger, { id, driver: { driverName, contract } }: IssuedId): void {
-  if (contract !== "cosi.v1alpha1" || nextContractId.test(id)) return;
+  if (!sharesIds(contract, "cosi.v1alpha2") || nextContractId.test(id)) return;
   log.warn(
     "driver",
     driverName,
@@ -54,7 +55,8 @@ export function warnOfLargeCredentials(
 ): void {
   if (hasNoLimits(driver)) return;
   for (const [entry, secrets] of credentials) {
-    const bytes = mapBytes(secrets);
+    // OS2-005: certificates have no limit.
+    const bytes = mapBytes([...secrets].filter(([key]) => key !== "certificateAuthority"));
     if (bytes <= maximumMapBytes) continue;
     log.warn(
       "access",

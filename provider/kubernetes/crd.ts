@@ -58,7 +58,11 @@ export function problemOf(wanted: CustomResourceDefinition, found: KubernetesObj
       ? versionProblem(wanted, spec)
       : `its scope is ${String(scope)}, but ${wanted.spec.scope} is needed`;
   if (other === undefined) return undefined;
-  return `${other}. Install the required version or use another cluster.`;
+  const withoutCrds =
+    wanted.spec.group === "objectstorage.k8s.io"
+      ? " An AppBucket with a driver needs no CRDs, and works with any version of COSI."
+      : "";
+  return `${other}. Install the required version or use another cluster.${withoutCrds}`;
 }
 
 function versionProblem(

@@ -1,3 +1,4 @@
+import { hasTrait } from "../contracts/traits";
 import { holdsSecret, isRecord, plain } from "../util/values";
 import { CosiError } from "../util/errors";
 
@@ -6,6 +7,11 @@ export const stateFormat = 2;
 
 /** The `schemaVersion` of an entry that uses COSI v1alpha2, which 0.12.0 must reject. The highest that this release reads. */
 export const v1alpha2StateFormat = 3;
+
+/** The `schemaVersion` of a Driver, and of the buckets and accesses that store its settings. */
+export function stateFormatOf(driver: { readonly contract?: unknown }): number {
+  return hasTrait(driver, "generatesIds") ? v1alpha2StateFormat : stateFormat;
+}
 
 /** A refresh keeps the stored `schemaVersion`, unless it has moved the entry to v1alpha2. */
 export function withStoredFormat<Outputs extends object>(outputs: Outputs, stored: object = {}): Outputs {

@@ -15,6 +15,7 @@ import { isAppAccessUrn, isAppBucketUrn } from "../util/type-token";
 import { digest } from "../util/values";
 import { secretClusterOf } from "./secret-target";
 import { createCrd, waitUntilEstablished } from "./kubernetes/custom-resource-definitions";
+import { hasTrait } from "../contracts/traits";
 
 /** The names of Ceph's and Scality's drivers, which have a configurable prefix. */
 const knownReaders = /(^|\.)(ceph\.objectstorage\.k8s\.io|scality\.com)$/;
@@ -44,6 +45,11 @@ export async function withBucketMirror(
   send: () => Promise<unknown>,
 ): Promise<void> {
   const { objects, driver, parent } = call;
+  // The mirror is an object of v1alpha1, which a driver of cosi.v1alpha2 does not read.
+  if (hasTrait(driver, "generatesIds")) {
+    await send();
+    return;
+  }
   const isEnabled =
     process.env["PULUMI_COSI_BUCKET_MIRROR"] === "1" ||
     (objects?.bucketMirror ?? knownReaders.test(driver.driverName));

@@ -5,7 +5,7 @@ import { isRecord, secretOutput, tryParseJson } from "../../util/values";
 
 /** Matches driver keys such as `bucketName` and Secret keys such as `AWS_ENDPOINT_URL_S3`. */
 const addressKey =
-  /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|bucketprefix|^prefix|pathstyle|rolearn|roleid|^databaserole|audience|expiryts)$/;
+  /(?:endpoint|endpointurl|endpointurls3|region|bucketname|containername|bucket|bucketprefix|^prefix|pathstyle|addressingstyle|certificateauthority|rolearn|roleid|^databaserole|audience|expiryts)$/;
 
 /** Matches the last word of keys such as `PGHOST`, `dbPort` and `sslmode`. */
 const locationWord = /^(?:pg)?(?:host|hostname|hostaddr|port|database|dbname|sslmode|sslrootcert)$/;

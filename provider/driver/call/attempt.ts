@@ -8,6 +8,7 @@ import { withoutOwnSocket, type Endpoint } from "../connect/endpoint";
 import type { DriverOutput } from "../process/driver-output";
 import { namesIn, redactorOf, type Redacted, type Redactor } from "../secrets/redaction";
 import {
+  accountMetadata,
   bucketOwnerMetadata,
   callMetadata,
   driverWarningMetadata,
@@ -44,6 +45,7 @@ export interface AttemptSettings {
   readonly requiresRecord?: readonly string[] | undefined;
   readonly resumes?: readonly string[] | undefined;
   readonly request?: string | undefined;
+  readonly accountName?: string | undefined;
   /** The same for all attempts of a call. */
   readonly callId?: string | undefined;
   /** Absent if the call is not for a resource. */
@@ -142,6 +144,7 @@ function metadataOf({
   requiresRecord,
   resumes,
   request,
+  accountName,
   callId,
   store,
 }: AttemptSettings): Readonly<Record<string, string>> {
@@ -152,6 +155,7 @@ function metadataOf({
     ...(owner !== undefined && store?.succession ? { [successionMetadata]: binary(store.succession) } : {}),
     ...(owner !== undefined && callId !== undefined ? { [callMetadata]: callId } : {}),
     ...(request === undefined ? {} : { [requestMetadata]: request }),
+    ...(accountName === undefined ? {} : { [accountMetadata]: Buffer.from(accountName).toString("base64") }),
     ...(store === undefined
       ? {}
       : { [expectedOwnersMetadata]: binary({ ...store.owners, stackOwners, requiresRecord, resumes }) }),
@@ -202,13 +206,13 @@ function rememberSecrets(log: Logger, { secrets }: Redacted, { names, addresses 
 /** Applies the contract's named errors. */
 function interpret(
   failure: Failure,
-  { verb, readError }: Pick<UnaryMethod<never, unknown>, "verb" | "readError">,
+  { verb, onlyNames, readError }: Pick<UnaryMethod<never, unknown>, "verb" | "onlyNames" | "readError">,
   contract: ContractName,
 ): Failure {
   if (failure.undecodable) {
     const hint =
       "The response violates the contract. Report this to the driver's maintainers or use another release.";
-    return { ...failure, hint, issued: issuesCredential(contract, verb) };
+    return { ...failure, hint, issued: onlyNames !== true && issuesCredential(contract, verb) };
   }
   if (readError === undefined) return failure;
   const reading = readError(failure.code, failure.reason);

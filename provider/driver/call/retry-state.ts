@@ -17,7 +17,7 @@ export interface FailedAttempt {
   readonly sent: boolean;
 }
 
-type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path">;
+type Method = Pick<UnaryMethod<never, unknown>, "verb" | "path" | "onlyNames">;
 
 /** Default wait for an operation that the driver reports as in progress. */
 const inProgressTimeoutSeconds = 600;
@@ -81,7 +81,7 @@ export class RetryState {
     this.#last = failed;
     this.#codeAllows = this.#codes.allowAfter(failure.code);
     this.#inProgress ||= failure.reading?.inProgress === true;
-    if (sent && failure.noEffect !== true)
+    if (sent && failure.noEffect !== true && this.#method.onlyNames !== true)
       this.#outcomeUnknown ||= failure.undecodable || leavesOutcomeUnknown(failure.code);
   }
 
@@ -120,7 +120,7 @@ export class RetryState {
   error({ failure, driver }: FailedAttempt): DriverCallError {
     return new DriverCallError({
       rpc: rpcName(this.#method),
-      errorCode: failure.errorCode,
+      errorCode: failure.errorCode ?? failure.reading?.errorCode,
       ...(failure.unprocessed === true ? {} : { verb: this.#method.verb }),
       code: failure.code,
       errorName: failure.reading?.name,

@@ -1,13 +1,14 @@
 import type { ContractName } from "../../contracts/contract";
+import { traitsOf } from "../../contracts/traits";
 import type { Channel } from "./channel";
 
-const v1alpha2Identity = "/sigs.k8s.io.cosi.v1alpha2.Identity/DriverGetInfo";
-
-const identityCalls = [
-  "/cosi.v1alpha1.Identity/DriverGetInfo",
-  "/deployment.v1alpha1.Identity/DriverGetInfo",
-  "/database.v1alpha1.Identity/DriverGetInfo",
-];
+/** The gRPC package of each contract that has an Identity service. */
+const packages: Partial<Record<ContractName, string>> = {
+  "cosi.v1alpha1": "cosi.v1alpha1",
+  "cosi.v1alpha2": "sigs.k8s.io.cosi.v1alpha2",
+  "deployment.v1alpha1": "deployment.v1alpha1",
+  "database.v1alpha1": "database.v1alpha1",
+};
 
 export interface OtherService {
   readonly what: string;
@@ -25,25 +26,17 @@ export async function identifyOtherService(
   message: string,
   timeoutMilliseconds: number,
 ): Promise<OtherService> {
-  const own = `/${contract}.Identity/DriverGetInfo`;
-  for (const other of identityCalls.filter((call) => call !== own)) {
-    if (!(await serves(channel, other, timeoutMilliseconds))) continue;
-    const served = other.slice(1, other.indexOf(".Identity"));
+  for (const [served, name] of Object.entries(packages).filter(([other]) => other !== contract)) {
+    if (!(await serves(channel, `/${name}.Identity/DriverGetInfo`, timeoutMilliseconds))) continue;
     return { what: `it serves ${served}`, hint: `Set the Driver's contract to ${JSON.stringify(served)}.` };
   }
-  if (contract !== "cosi.v1alpha1") {
+  if (traitsOf(contract)?.terms.object !== "bucket") {
     return {
       what: `${contract}.Identity is missing or incomplete`,
       hint: `Use a driver that serves ${contract} with its Identity service.`,
     };
   }
-  if (await serves(channel, v1alpha2Identity, timeoutMilliseconds)) {
-    return {
-      what: "it serves sigs.k8s.io.cosi.v1alpha2, which is not supported",
-      hint: "Use a release of the driver for cosi.v1alpha1.",
-    };
-  }
-  const hint = "Use a driver that serves cosi.v1alpha1.";
+  const hint = `Use a driver that serves ${contract}.`;
   if (/unknown method/i.test(message)) {
     return {
       what: "it is probably a pre-alpha driver that implements ProvisionerGetInfo",

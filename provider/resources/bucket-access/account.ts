@@ -1,5 +1,5 @@
 import type { CheckedInputs } from "./inputs";
-import type { GrantedAccess, IssuedCredential } from "../../contracts/contract";
+import type { ContractName, GrantedAccess, IssuedCredential } from "../../contracts/contract";
 import {
   UnusableCredentialsError,
   type GrantedSecrets,
@@ -67,6 +67,8 @@ export interface GrantedAccount extends IssuedCredentials {
    * the stored class and removes this mark. That changes the outputs, so the refresh also copies them into the inputs.
    */
   __hasNewerTerms?: true;
+  /** The contract of the grant, if the Driver has since changed to one that may not know the account's ID. */
+  __grantedWith?: ContractName;
   /** RFC 3339. Absent in older states. */
   grantedAt?: string | null;
   /** See granting/key-date.ts. Up to 0.11.0, only an adopted key has it. */

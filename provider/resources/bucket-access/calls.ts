@@ -4,6 +4,7 @@ import { UnusableCredentialsError } from "../../contracts/credentials/reader";
 import { extensionClient } from "../../contracts/extension/client";
 import { ownerOf } from "../../contracts/metadata";
 import { contractTerms } from "../../contracts/registry";
+import { hasTrait } from "../../contracts/traits";
 import { DriverCallError } from "../../driver/call/driver-call-error";
 import { toRecreate } from "../../driver/call/hints";
 import { hasCode, isAlreadyExists, outcomeIsUnknown, provesNothingCreated } from "../../driver/call/outcome";
@@ -32,6 +33,7 @@ import type { Secrets } from "../bucket/target";
 import { appAdvice } from "../bucket/target";
 import { requireCapabilities } from "../driver/capabilities";
 import { connect, driverNameOf } from "../driver/driver-reference";
+import { connectToIssuer } from "../driver/former-contract";
 import { accessLifecycle, modelNamed } from "../model-registry";
 import { issuedFields, type IssuedCredentials, type KnownAccount } from "./account";
 import { currentTerms } from "./granting/current-class";
@@ -44,10 +46,11 @@ import { followPostgresAddress } from "./credentials/postgres-address";
 import { withSecretCa } from "./credentials/store-address";
 import { revokeAtNewAddress } from "./removing/new-address";
 import { revokeCredentials, revokeProgress, type RevokeJournal } from "./removing/revoke-credentials";
-import { requiresRoles, serviceAccountParameters } from "./planning/service-account";
+import { requiresRoles, serviceAccountParameters, serviceAccountOf } from "./planning/service-account";
 import { failedAccess, ownedAccount, secretDataOf, type AccessOutputs } from "./state";
 import { changingBuckets, grantingNewAccount } from "./granting/unconfirmed-buckets";
 import { revokeUnrecorded } from "./removing/unrecorded-account";
+import { requireEnded } from "./removing/other-contract";
 import { select } from "../../util/select";
 import { replacedTerms, warnOfGainedRights } from "../gained-rights";
 
@@ -203,10 +206,21 @@ async function sendGrant(
   try {
     const { bucketId, bucketInfo = null, name, authenticationType } = inputs;
     const parameters = { ...inputs.parameters, ...roleParameters };
-    const terms = select(inputs, ["policyActions", "serviceAccount"]);
-    const request = { bucketId, bucketInfo, name, authenticationType, parameters, secrets, ...terms };
+    const request = {
+      bucketId,
+      bucketInfo,
+      name,
+      authenticationType,
+      parameters,
+      secrets,
+      ...termsOf(inputs),
+    };
+    // A lookup repeats an earlier request, so it uses that request's contract if it can.
+    const { client } = isLookup
+      ? (await connectToIssuer(ctx, inputs.driver)).connection
+      : connect(ctx, inputs.driver);
     const send = (requiresRecord?: readonly string[]) =>
-      connect(ctx, inputs.driver).client.grantAccess(request, { ...target, requiresRecord });
+      client.grantAccess(request, { ...target, requiresRecord });
     result = await (isLookup ? send() : grantingNewAccount(ctx, inputs, send));
   } catch (error) {
     const isOutcomeUnknown = outcomeIsUnknown(error);
@@ -227,6 +241,13 @@ async function sendGrant(
         "Credentials may exist and cannot be revoked without that ID. Fix the driver, then run pulumi up.",
     ),
   );
+}
+
+/** What a grant and its revoke both send, if the contract has fields for it. */
+function termsOf(inputs: CheckedInputs) {
+  const terms = select(inputs, ["policyActions", "serviceAccount"]);
+  if (!hasTrait(inputs.driver, "hasS3Features")) return terms;
+  return { ...terms, ...select(inputs, ["protocol"]), serviceAccount: serviceAccountOf(inputs) ?? null };
 }
 
 /**
@@ -374,7 +395,7 @@ function describeFailedRecovery({ driver }: CheckedInputs, error: unknown): Mess
   return [errorDetail(new DriverCallError({ ...failure.details, hint })), repeat()];
 }
 
-export interface RevocableAccount extends IssuedCredentials {
+export interface RevocableAccount extends IssuedCredentials, Pick<KnownAccount, "__grantedWith"> {
   readonly accountId: string;
   /** Absent if the credentials were lost. */
   readonly granted?: KnownAccount["granted"];
@@ -431,23 +452,27 @@ async function revokeAtDriver(
   const secrets = await driverSecrets(ctx, inputs, { earlierAttempt: false });
   // Users need the ID to find the account in the backend.
   const subject = accountId === inputs.name ? target.subject : `${target.subject}, account ${accountId}`;
-  const terms = select(inputs, ["policyActions", "serviceAccount"]);
+  const terms = { ...termsOf(inputs), authenticationType: inputs.authenticationType };
   const request = { bucketId, bucketInfo, accountId, context: parameters, secrets, ...terms };
+  const { connection, knowsId } = await connectToIssuer(ctx, driver, account.__grantedWith);
   await revokeCredentials(
     account,
     async (issued, which) => {
       try {
         const credentialTarget = { ...target, subject: `${subject}${which}` };
         await withBucketMirror(ctx, inputs, () =>
-          connect(ctx, driver).client.revokeAccess({ ...request, issued }, credentialTarget),
+          connection.client.revokeAccess({ ...request, issued }, credentialTarget),
         ).catch((error: unknown) => revokeUnrecorded(permit, ctx, inputs, account, credentialTarget, error));
       } catch (error) {
+        // The other contract may not know the ID. A trial of the key then decides.
+        if (!knowsId && hasCode(error, status.NOT_FOUND, status.INVALID_ARGUMENT)) return;
         const revoked = { kind: "access", ...inputs, entry: identifyAccess(inputs) };
         requireRevoked(ctx, revoked, earlierAttempt || outcomeIsUnknown(error), error);
       }
     },
     journal,
   );
+  if (!knowsId) await requireEnded(ctx, inputs, account);
   ctx.accounts.forget(ownedAccount(inputs, accountId));
 }
 

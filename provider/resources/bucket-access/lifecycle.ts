@@ -65,6 +65,7 @@ import {
   revokeOrphanInStatus,
   revokeOrphans,
 } from "./removing/remove";
+import { keptGrantContract } from "./removing/other-contract";
 import { unrecordedBucketIn } from "./granting/unconfirmed-buckets";
 import { keyDate } from "./granting/key-date";
 import { tryNewKey } from "./adopting/adopted-key-trial";
@@ -127,6 +128,7 @@ async function reconcile(ctx: RunContext, olds: AccessOutputs, inputs: CheckedIn
     grantedAt: olds.grantedAt ?? null,
     ...issuedFields(olds),
     ...select(olds, ["renewal", "__repairFailed"]),
+    ...keptGrantContract(ctx, olds, inputs),
   };
   if (granted === null) {
     // The state has the account but not its credentials, so the account is revoked and granted again. The calls use the

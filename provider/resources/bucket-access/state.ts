@@ -11,12 +11,13 @@ import {
 } from "../../contracts/credentials/reader";
 import { addressOutput } from "../../contracts/credentials/masking";
 import type { Credentials } from "../../contracts/credentials/credentials";
+import type { ContractName } from "../../contracts/contract";
 import { referenceOutput } from "../driver/driver-reference";
 import { FailedResourceError } from "../../pulumi/failed";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { canonical, containsUnknown, secretOutput, digest } from "../../util/values";
 import { select } from "../../util/select";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatOf } from "../../pulumi/state-format";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { StoredNotes } from "../../keys/key-notes";
 import type { WaitingKey } from "../../keys/waiting-key";
@@ -61,6 +62,8 @@ export interface WaitingAccount extends WaitingKey {
   > & {
     /** The access key ID, if it is not the account's ID. Releases up to 0.6.0 did not store it. */
     readonly keyId?: string;
+    /** The contract of its grant. Absent for the first contract of the Driver's family. */
+    readonly contract?: ContractName;
   };
   /** This and the following field are absent in the state of release 0.4.0. */
   readonly additionalBuckets?: AdditionalBucketInput[];
@@ -242,14 +245,14 @@ export function outputsOf(given: CheckedInputs, account: GrantedAccount): Access
     credentials: secretOutput(storedCredentials),
     ...(driverDefined ? {} : protocolOutputs(credentials, inputs)),
     grantedAt: account.grantedAt ?? null,
-    ...select(account, ["renewal", "__adoptedAt", "__repairFailed", "__unconfirmedBuckets"]),
+    ...select(account, ["renewal", "__adoptedAt", "__grantedWith", "__repairFailed", "__unconfirmedBuckets"]),
     checksum:
       storedCredentials === null
         ? null
         : checksumOf(secretData === null ? storedCredentials : { ...storedCredentials, secretData }, account),
     ...(driverDefined || inputs.objects !== undefined ? {} : { secretData: secretOutput(secretData) }),
     drift: null,
-    schemaVersion: stateFormat,
+    schemaVersion: stateFormatOf(inputs.driver),
   };
 }
 

@@ -2,6 +2,7 @@
 import { status } from "@grpc/grpc-js";
 import type {
   CallTarget,
+  CreateBucketRequest,
   CreatedBucket,
   DeleteBucketRequest,
   IssuedCredential,
@@ -42,21 +43,27 @@ import {
 } from "./state";
 import { storeScope } from "../../driver/call/store-scope";
 import { dataNoun, describeStore } from "./checking/store-name";
+import { isUnknownId } from "./checking/bucket-lookup";
 import { targetOf, type CallOptions, type Secrets } from "./target";
 import { isAppBucketUrn, isAppDatabaseUrn } from "../../util/type-token";
 import { servesExtension } from "../driver/capabilities";
+import { connectToIssuer } from "../driver/former-contract";
+
+interface CreateOptions extends CallOptions, Pick<CreateBucketRequest, "bucketId" | "isLookup"> {
+  /** A replacement takes its former bucket even if that has lost its record. */
+  readonly mayRetake?: boolean;
+}
 
 /**
  * Creates the bucket, and interprets the driver's response.
  *
- * @param options With `mayRetake`, a replacement takes its former bucket even if that has lost its record.
  * @throws FailedResourceError if this call or an earlier attempt may have created the bucket. Any other error means
  * that neither did, although the name may be taken.
  */
 export async function createBucket(
   ctx: RunContext,
   inputs: CheckedInputs,
-  options: CallOptions & { readonly mayRetake?: boolean } = {},
+  options: CreateOptions = {},
 ): Promise<KnownBucket> {
   const { earlierAttempt = false } = options;
   const { subject } = targetOf(ctx, inputs, inputs.name);
@@ -72,8 +79,8 @@ export async function createBucket(
       if (rejected !== undefined) throw rejected;
       // If the store cannot be asked, the driver's own error is the one to report.
       if (options.mayRetake === true && (await replacesUnrecordedBucket(ctx, inputs).catch(() => false)))
-        return taken(inputs, { adopted: false });
-      return handleAlreadyExists(ctx, inputs, error, { mayBeOurs: mayExist });
+        return taken(ctx, inputs, { ...options, adopted: false });
+      return handleAlreadyExists(ctx, inputs, error, { ...options, mayBeOurs: mayExist });
     }
     if (!mayExist) throw error;
     throw failedBucket(
@@ -107,12 +114,11 @@ export async function createBucket(
   );
 }
 
-/** Sends `DriverCreateBucket`, or the create call of another contract. */
-async function sendCreate(
+function createCall(
   ctx: RunContext,
   inputs: CheckedInputs,
-  { secrets, retrying }: CallOptions = {},
-): Promise<CreatedBucket> {
+  { secrets, retrying, bucketId, isLookup }: CreateOptions,
+) {
   const { name, driver, objects } = inputs;
   const terms = select(inputs, ["protocol", "anonymousAccess", "accessMode"]);
   const target = {
@@ -127,15 +133,37 @@ async function sendCreate(
     parameters: { ...withoutOverridden(effectiveParameters(inputs), inputs.settings), ...lock },
     ...terms,
     secrets,
+    bucketId,
+    isLookup,
   };
+  return { request, target };
+}
+
+/** Sends `DriverCreateBucket`, or the create call of another contract. */
+async function sendCreate(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  options: CreateOptions,
+): Promise<CreatedBucket> {
+  const { request, target } = createCall(ctx, inputs, options);
+  const connection = await connectionFor(ctx, inputs, options);
   try {
-    const { reply, repeatedAfterUnknown } = await connect(ctx, driver).client.createBucket(request, target);
+    const { reply, repeatedAfterUnknown } = await connection.client.createBucket(request, target);
     if (repeatedAfterUnknown && hasAccount(inputs)) warnOfEarlierAccount(ctx, inputs);
     return reply;
   } catch (error) {
     if (hasAccount(inputs) && outcomeIsUnknown(error)) warnOfLostAccount(ctx, inputs);
     throw error;
   }
+}
+
+/** A lookup repeats an earlier request, so it uses that request's contract if it can. */
+async function connectionFor(
+  ctx: RunContext,
+  { driver }: CheckedInputs,
+  { isLookup = false }: CreateOptions,
+) {
+  return isLookup ? (await connectToIssuer(ctx, driver)).connection : connect(ctx, driver);
 }
 
 /** GRPC-079: with cosi-2020-02, a create also issues credentials, which a lost response leaves valid and untracked. */
@@ -154,12 +182,12 @@ function warnOfLostAccount(ctx: RunContext, { name, driver }: CheckedInputs): vo
  *
  * @param mayBeOurs An attempt whose response was lost may have created the bucket.
  */
-function handleAlreadyExists(
+async function handleAlreadyExists(
   ctx: RunContext,
   inputs: CheckedInputs,
   error: Error,
-  { mayBeOurs }: { mayBeOurs: boolean },
-): KnownBucket {
+  { mayBeOurs, ...options }: CreateOptions & { mayBeOurs: boolean },
+): Promise<KnownBucket> {
   const { name, nameAsId = false, deletionPolicy } = inputs;
   if (hasAccount(inputs)) throw lostCredentialsError(inputs, error, { mayBeOurs });
   const isUnique = hasUniqueName(inputs);
@@ -170,7 +198,7 @@ function handleAlreadyExists(
       : "it already exists";
     const how = nameAsId ? `${text}; nameAsId adopts it by name` : text;
     ctx.log.warn(contractTerms(inputs.driver).object, name, adopted ? `${how}; it is never deleted` : how);
-    return taken(inputs, { adopted });
+    return taken(ctx, inputs, { ...options, adopted });
   }
   const origin = mayBeOurs
     ? `The ${contractTerms(inputs.driver).object} may come from an attempt whose response was lost. `
@@ -183,10 +211,19 @@ function handleAlreadyExists(
   throw mayBeOurs ? failedBucket(inputs, null, conflict.message, error) : conflict;
 }
 
-/** Takes the existing bucket by its name. */
-function taken(inputs: CheckedInputs, { adopted }: { adopted: boolean }): KnownBucket {
+/** Takes the existing bucket by the ID that the driver generates for its name, or else by the name itself. */
+async function taken(
+  ctx: RunContext,
+  inputs: CheckedInputs,
+  { adopted, ...options }: CreateOptions & { adopted: boolean },
+): Promise<KnownBucket> {
+  const { request, target } = createCall(ctx, inputs, options);
+  const { client } = await connectionFor(ctx, inputs, options);
+  const generated = await client.bucketIdOf?.(request, target).catch((error: unknown) => {
+    throw failedBucket(inputs, null, errorText(error), error);
+  });
   Object.assign(storeScope.getStore() ?? {}, { wasTaken: true });
-  return { bucketId: inputs.name, bucketInfo: defaultBucketInfo(inputs), adopted };
+  return { bucketId: generated ?? inputs.name, bucketInfo: defaultBucketInfo(inputs), adopted };
 }
 
 /**
@@ -255,7 +292,10 @@ export async function recoverBucket(
   try {
     return hasAccount(outputs)
       ? await recoverByName(ctx, outputs, secrets)
-      : { bucketId: (await createBucket(ctx, outputs, { earlierAttempt: true, secrets })).bucketId };
+      : {
+          bucketId: (await createBucket(ctx, outputs, { earlierAttempt: true, isLookup: true, secrets }))
+            .bucketId,
+        };
   } catch (error) {
     const cause = error instanceof FailedResourceError ? error.cause : error;
     if (provesNothingCreated(cause, outputs.driver)) return null;
@@ -330,6 +370,8 @@ export async function deleteBucket(
     retrying,
     inProgressTimeoutSeconds: deleteTimeoutSeconds,
   };
+  const { knowsId } = await connectToIssuer(ctx, outputs.driver);
+  if (!knowsId && (await isUnknownId(ctx, outputs, bucketId))) return "done";
   const last: { outcome: DeleteOutcome } = { outcome: "done" };
   await withBucketMirror(ctx, { ...outputs, bucketId }, async () => {
     last.outcome = await deleteAtDriver(permit, ctx, outputs, request, target);
@@ -363,8 +405,9 @@ export async function deleteAtDriver(
   };
   const described = (identity?: string) =>
     `${dataNoun(driver)} ${request.bucketId} at ${describeStore({ driver, plainEndpoint }, ctx.drivers.current(driver), identity)}`;
+  const { connection } = await connectToIssuer(ctx, driver);
   try {
-    await connect(ctx, driver).client.deleteBucket(request, target);
+    await connection.client.deleteBucket(request, target);
     if (storeScope.getStore()?.wasSkipped === true) return "done";
   } catch (error) {
     if (error instanceof DriverCallError && error.details.unrecordedBucket !== undefined) return "lostRecord";

@@ -1,6 +1,6 @@
 // Create, update and read of a bucket or database, with its Kubernetes objects. `calls.ts` has the driver calls.
 import type * as pulumi from "@pulumi/pulumi";
-import type { ContractTerms } from "../../contracts/contract";
+import type { BucketInfo, ContractTerms } from "../../contracts/contract";
 import { propertyName, contractTerms } from "../../contracts/registry";
 import { isFinalFailure, isAlreadyExists } from "../../driver/call/outcome";
 import { storeScope } from "../../driver/call/store-scope";
@@ -15,6 +15,7 @@ import { identifyBucket } from "../../run/resource-id";
 import { bucketLifecycle } from "../model-registry";
 import { grantForBucket } from "./account-calls";
 import { afterTakingBucket } from "./checking/confirmation";
+import { requireKnownId } from "./checking/bucket-lookup";
 import { requireExisting, takeOwnership } from "./creating/adoption";
 import { createBucket } from "./calls";
 import type { Secrets } from "./target";
@@ -61,6 +62,7 @@ export async function update(
       outs: outputsOf(known, await provision(ctx, known, { earlierAttempt: olds.nothingMade !== true })),
     };
   const { bucketId, bucketInfo, adopted, issued = null } = olds;
+  await requireKnownId(ctx, olds, known, bucketId);
   rememberAccount(ctx, olds);
   const created = { bucketId, bucketInfo, adopted, issued };
   ctx.buckets.keep({ ...ownedBucket(known, bucketId), store: olds.__store });
@@ -111,7 +113,7 @@ async function resend(
   if (existingBucketId !== undefined) return;
   let returnedId: string;
   try {
-    const send = () => createBucket(ctx, withRemovedSettings(ctx, olds, inputs));
+    const send = () => createBucket(ctx, withRemovedSettings(ctx, olds, inputs), { bucketId });
     returnedId = (await ctx.settingWriters.lock.run(bucketId, send)).bucketId;
   } catch (error) {
     const text = "The new parameters may not have been applied. Run pulumi up to send them again.";
@@ -181,10 +183,10 @@ async function provision(
   const { existingBucketId, takeOwnershipFrom } = inputs;
   // With cosi-2020-02, adopting a bucket grants an account. That grant fails for a missing bucket, so no lookup is
   // needed.
+  let found: BucketInfo | null | undefined;
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
-    await (takeOwnershipFrom === undefined
-      ? requireExisting(ctx, inputs, existingBucketId)
-      : takeOwnership(ctx, inputs, existingBucketId, takeOwnershipFrom));
+    if (takeOwnershipFrom === undefined) found = await requireExisting(ctx, inputs, existingBucketId);
+    else await takeOwnership(ctx, inputs, existingBucketId, takeOwnershipFrom);
   }
   const lifecycle = lifecycleOf(ctx, inputs, { overwritesPolicy: true });
   const before = await lifecycle?.beforeCreate();
@@ -197,6 +199,7 @@ async function provision(
   ctx.objectUsage.use(inputs.objects);
   const created = await adoptOrCreate(ctx, inputs, lifecycle, {
     earlierAttempt: earlierAttempt || before?.earlierAttempt === true,
+    found,
   });
   const { name, driver } = inputs;
   const { object, objectId } = contractTerms(driver);
@@ -238,12 +241,12 @@ async function adoptOrCreate(
   ctx: RunContext,
   inputs: CheckedInputs,
   lifecycle: BucketLifecycle | undefined,
-  { earlierAttempt }: { earlierAttempt: boolean },
+  { earlierAttempt, found }: { earlierAttempt: boolean; found: BucketInfo | null | undefined },
 ): Promise<KnownBucket> {
   const { existingBucketId } = inputs;
   const retrying = lifecycle?.retrying;
   if (existingBucketId !== undefined && !hasAccount(inputs)) {
-    return { bucketId: existingBucketId, bucketInfo: defaultBucketInfo(inputs), adopted: false };
+    return { bucketId: existingBucketId, bucketInfo: found ?? defaultBucketInfo(inputs), adopted: false };
   }
   try {
     if (existingBucketId !== undefined)

@@ -8,7 +8,7 @@ import { FailedResourceError } from "../../pulumi/failed";
 import { maskSettings } from "./settings/secret-settings";
 import { maskParameters, withSecretParameters } from "../../pulumi/secret-input";
 import { containsUnknown, digest } from "../../util/values";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatOf } from "../../pulumi/state-format";
 import type { BucketObjects } from "../../lifecycle/model";
 import { objectsOutput } from "../../lifecycle/objects";
 import type { RevokeNotFound } from "../../keys/not-found";
@@ -254,7 +254,7 @@ export function outputsOf(inputs: CheckedInputs, created: CreateOutcome): Bucket
     ...accountOutputs(inputs, created),
     drift: null,
     lostClaim: null,
-    schemaVersion: stateFormat,
+    schemaVersion: stateFormatOf(inputs.driver),
   };
 }
 

@@ -93,9 +93,9 @@ export interface DriverArgs {
    */
   environment?: pulumi.Input<Record<string, pulumi.Input<string>>>;
   /**
-   * The driver's wire protocol: `cosi.v1alpha1`, `cosi-2020-07` or `cosi-2020-02` for buckets, and
-   * `deployment.v1alpha1` or `database.v1alpha1` for {@link Deployment}. It cannot change while resources use the
-   * Driver, except between the last two. Add a second Driver instead.
+   * The driver's wire protocol: `cosi.v1alpha1`, `cosi.v1alpha2` (Beta), `cosi-2020-07` or `cosi-2020-02` for buckets, and
+   * `deployment.v1alpha1` or `database.v1alpha1` for {@link Deployment}. While resources use the Driver, it can change
+   * only between the first two, or between the last two. Otherwise add a second Driver.
    *
    * @default "cosi.v1alpha1", or "deployment.v1alpha1" with `postgres`
    */

@@ -1,7 +1,7 @@
 import { clusterOf, connectionSettingsOf, type ConnectionSettings } from "../../driver/settings";
 import type { DriverReference } from "../../driver/reference";
 import { secretSettings } from "./secret-settings";
-import { stateFormat } from "../../pulumi/state-format";
+import { stateFormatOf } from "../../pulumi/state-format";
 
 export interface DriverInputs extends ConnectionSettings {
   driverName?: string;
@@ -37,6 +37,6 @@ export function outputsOf(inputs: DriverInputs, driverName: string, seed: string
     driverName,
     demandedDriverName: inputs.driverName ?? null,
     seed,
-    schemaVersion: stateFormat,
+    schemaVersion: stateFormatOf(inputs),
   });
 }

@@ -79,7 +79,7 @@ interface DriverCodes {
   DataNotResumable: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
-  /** The state has an empty name or id, which some drivers would apply to the whole store. Repair the state, or remove the resource with `pulumi state delete`. */
+  /** A name or id is empty, and some drivers would apply it to the whole store. If the driver generated it, fix the driver. Otherwise repair the state, or remove the resource with `pulumi state delete`. */
   EmptyDriverId: never;
   /** The program's folder lacks pulumi-cosi or some of its files, or has another version than a plugin or component package. Run `npm ci`, or [install the tarball](installation.md) there. */
   IncompleteInstallation: never;
@@ -111,7 +111,7 @@ interface BucketCodes {
   UnsupportedBySource: never;
   /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
   AdoptedBucket: never;
-  /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. */
+  /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. After a [change of `contract`](drivers.md#change-the-contract), the driver does not know the id of a bucket. */
   BucketNotFound: never;
   /** `takeOwnershipFrom` does not name the owner of the bucket or database, or the driver cannot transfer it. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
@@ -163,7 +163,7 @@ interface AccessCodes {
   RecordMissing: never;
   /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. If it comes from `existingAccount`, correct that input, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false` to use the key anyway. */
   KeyRejected: never;
-  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, only the update of a `trigger` fails for this, and only once. `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
+  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, the update of a `trigger` fails for this only once. A key is also tried after a [change of `contract`](drivers.md#change-the-contract). `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
   KeyStillValid: never;
   /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
   KeyUnverified: never;

@@ -47,6 +47,18 @@ export class KeyVerifier {
       : undefined;
   }
 
+  /** For a check that is on by default. Returns `undefined` if the user has turned verification off, or there is no key. */
+  static unlessOff(
+    ctx: RunContext,
+    access: CheckedInputs,
+    granted: GrantedCredentials | null,
+  ): KeyVerifier | undefined {
+    const isOff = ctx.drivers.current(access.driver).verifyCredentials === false;
+    return isOff || process.env[overrideVariable] === "false"
+      ? undefined
+      : KeyVerifier.of(ctx, access, granted);
+  }
+
   /**
    * Tries an S3 key or a PostgreSQL login that a `trigger` has replaced, after its revoke. The bundled drivers read the account back themselves, and
    * `verifyCredentials` has a stricter check or turns both off.

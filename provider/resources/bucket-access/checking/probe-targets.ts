@@ -1,5 +1,6 @@
 // Decides to which addresses a key may be sent for a trial, and how the request is formed.
 import { readCredentials, type GrantedCredentials } from "../../../contracts/credentials/reader";
+import { reportedAuthority, reportedPathStyle } from "../../../contracts/credentials/reported";
 import { isAmazonEndpoint, s3Variables } from "../../../driver/s3-settings";
 import { serviceHost } from "../../../driver/service/settings";
 import { stringAt } from "../../../kubernetes/fields";
@@ -36,10 +37,12 @@ export function probeTargets(
         bucket: granted.secrets["bucketName"] ?? access.bucketId,
         prefix: access.parameters?.["prefix"],
         pathStyle:
-          (driverAddress === undefined ? access : driver.s3)?.pathStyle ?? !isAmazonEndpoint(url.href),
+          (driverAddress === undefined ? access : driver.s3)?.pathStyle ??
+          reportedPathStyle(granted) ??
+          !isAmazonEndpoint(url.href),
         accessKeyId,
         secretAccessKey: accessSecretKey,
-        caBundle: driverAddress === undefined ? access.caBundle : undefined,
+        caBundle: driverAddress === undefined ? (access.caBundle ?? reportedAuthority(granted)) : undefined,
         caFile: storeSetting(driver, "caFile"),
       },
     ];

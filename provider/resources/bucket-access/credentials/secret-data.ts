@@ -7,6 +7,7 @@ import { isRecord, withoutNulls } from "../../../util/values";
 import { LayoutError, layouts, quoteString, type SecretLayout, type Variables } from "./secret-layouts";
 import { unknownNameAdvice } from "../planning/store-bucket-name";
 import type { Credentials, WebIdentity } from "../../../contracts/credentials/credentials";
+import { reportedPathStyle } from "../../../contracts/credentials/reported";
 
 /** Adds keys to the Secret of an access. Changes apply in place and keep the credentials. */
 export interface SecretKeyOptions {
@@ -51,7 +52,7 @@ export interface BucketSecretOptions extends SecretKeyOptions {
   /**
    * Whether clients address the bucket as `endpoint/bucket` instead of `bucket.endpoint`.
    *
-   * @default true, except for Amazon S3
+   * @default The style that the driver reports, else true, except for Amazon S3
    */
   pathStyle?: pulumi.Input<boolean>;
   /**
@@ -311,7 +312,11 @@ function bucketValues(options: SecretOptions, connection: SecretConnection): Val
     hostPort: url?.host,
     ssl: url && String(ssl),
     insecure: url && String(!ssl),
-    pathStyle: String(options.pathStyle ?? (url !== undefined && !isAmazonEndpoint(url.href))),
+    pathStyle: String(
+      options.pathStyle ??
+        reportedPathStyle(connection) ??
+        (url !== undefined && !isAmazonEndpoint(url.href)),
+    ),
     expiry,
     roleArn: webIdentity?.roleArn ?? extra["roleArn"],
     stsEndpoint: webIdentity?.stsEndpoint,

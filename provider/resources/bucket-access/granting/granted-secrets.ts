@@ -23,8 +23,9 @@ const noCredentials = "the driver returned no credentials, so workloads must use
 export function usableSecrets(
   ctx: RunContext,
   inputs: CheckedInputs,
-  { credentials, issued }: Pick<GrantedAccess, "credentials" | "issued">,
+  { credentials, issued, problem }: Omit<GrantedAccess, "accountId">,
 ): GrantedCredentials {
+  if (problem !== undefined) throw new UnusableCredentialsError(problem);
   if (contractOf(inputs.driver.contract).credentialsAreFree) return allEntries(ctx, inputs, credentials);
   // GRPC-048: IAM authentication needs no credentials.
   if (inputs.authenticationType === "IAM" && credentials.size === 0) {

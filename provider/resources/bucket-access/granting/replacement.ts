@@ -28,6 +28,7 @@ import { containsUnknown, plain, unknownValue } from "../../../util/values";
 import { isOtherDriver } from "../../driver/driver-reference";
 import { accessLifecycle } from "../../model-registry";
 import { contractTerms } from "../../../contracts/registry";
+import { hasTrait } from "../../../contracts/traits";
 import { gainedRights } from "../../gained-rights";
 import { identifyAccess } from "../../../run/resource-id";
 
@@ -82,6 +83,7 @@ function rightsOf(access: AccessInputs): Pick<Account<WaitingAccount>, "rights">
 function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
   const { name = "", accountId, checksum = null, additionalBuckets = [], renewal } = access;
   const { keyId } = keyIn(access.granted ?? null);
+  const { __grantedWith: contract = access.driver.contract } = access;
   return {
     name,
     accountId: accountId ?? "",
@@ -91,7 +93,11 @@ function ownKeyOf(access: AccessInputs & Partial<AccessOutputs>) {
     // is left unknown.
     grantedAt: renewal === undefined ? (access.grantedAt ?? null) : null,
     ...(access.__adoptedAt !== undefined && { adoptedAt: access.__adoptedAt }),
-    terms: { ...termsOf(access), ...(keyId !== "" && keyId !== accountId && { keyId }) },
+    terms: {
+      ...termsOf(access),
+      ...(keyId !== "" && keyId !== accountId && { keyId }),
+      ...(hasTrait({ contract }, "generatesIds") && { contract }),
+    },
     additionalBuckets,
     owners: ownersOf(access),
     ...(renewal?.superseded.length ? { tokens: renewal.superseded } : {}),

@@ -39,7 +39,7 @@ export function checkAdditionalBuckets(
   const unsupported =
     isUnknown(driver.contract) || hasTrait(driver, "hasS3Features")
       ? recordedUnsupported(ctx, driver, ["additionalBuckets"])
-      : "additionalBuckets requires a Driver with the contract cosi.v1alpha1.";
+      : "additionalBuckets requires a Driver with the contract cosi.v1alpha1 or cosi.v1alpha2.";
   if (unsupported !== undefined) failures.add("", unsupported, "UnsupportedFeature");
 
   const seen = new Set([inputs.bucketId]);

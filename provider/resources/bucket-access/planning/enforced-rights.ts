@@ -3,10 +3,11 @@ import { hasTrait } from "../../../contracts/traits";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
 import { isAppAccessUrn, isAppBucketUrn } from "../../../util/type-token";
-import { isUnknown, readRecord } from "../../../util/values";
+import { isUnknown, readRecord, readStringMap } from "../../../util/values";
 import { isBundledS3Driver, recordedUnsupported } from "../../driver/capabilities";
 import { adopted } from "../adopting/existing-account";
 import type { AccessInputs } from "../inputs";
+import { accessModeProblem } from "../../../contracts/fields/access-mode";
 
 /**
  * The parameters that limit the key's rights, and for which the driver must report a capability. A driver that silently
@@ -23,13 +24,15 @@ export function enforcedRights(inputs: AccessInputs): (RightsParameter | "access
   const used = usedRightsParameters((name) => (isUnknown(parameters[name]) ? undefined : parameters[name]));
   const hasTypedMode = "accessMode" in parameters && (isAppBucketUrn(parent) || isAppAccessUrn(parent));
   return [
-    ...(hasTypedMode ? (["accessMode"] as const) : []),
+    ...(hasTypedMode && !hasTrait(driver, "namesRights") ? (["accessMode"] as const) : []),
     ...used.filter((name) => isBundled || typedParameters.includes(name)),
   ];
 }
 
 /** Rejects the parameters in the preview if the driver's capabilities are known. The grant checks them again. */
 export function checkEnforcedRights(ctx: RunContext, failures: CheckFailures, inputs: AccessInputs): void {
+  if (hasTrait(inputs.driver, "namesRights") && adopted(inputs) === undefined)
+    failures.validate("parameters", readStringMap(inputs.parameters)["accessMode"], accessModeProblem);
   const problem = recordedUnsupported(ctx, inputs.driver, enforcedRights(inputs));
   if (problem !== undefined) failures.add("", problem, "UnsupportedFeature");
 }

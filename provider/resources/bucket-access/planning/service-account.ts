@@ -10,19 +10,20 @@ import type { DriverReference } from "../../../driver/reference";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
 import { isRecord, isUnknown, sameValue } from "../../../util/values";
+import { isAppAccessUrn, isAppBucketUrn } from "../../../util/type-token";
 import { isBundledS3Driver, recordedUnsupported, reportedCapabilities } from "../../driver/capabilities";
 import { modelNamed } from "../../model-registry";
 import type { AccessInputs } from "../inputs";
 
 /**
- * True for an access that gets a role for a ServiceAccount instead of a key. COSI's grant request has no field for the
+ * True for an access that gets a role for a ServiceAccount instead of a key. The grant of cosi.v1alpha1 has no field for the
  * ServiceAccount, so drivers with the capability `roles` read it from a parameter.
  */
 function isKeyless({ driver, authenticationType }: AccessInputs): boolean {
   return hasTrait(driver, "hasS3Features") && authenticationType === "IAM";
 }
 
-function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInputs["serviceAccount"] {
+export function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInputs["serviceAccount"] {
   const name = objects?.serviceAccountName ?? null;
   return (
     serviceAccount ??
@@ -32,10 +33,13 @@ function serviceAccountOf({ serviceAccount, objects }: AccessInputs): AccessInpu
 
 /**
  * True if the driver must have the capability `roles`. That is not required for a BucketAccess object with a vendor's
- * driver, which may find the ServiceAccount in its own way.
+ * driver, which may find the ServiceAccount in its own way, nor if the grant names the ServiceAccount. An app component
+ * always needs the capability, because its Secret names the role.
  */
 export function requiresRoles(inputs: AccessInputs): boolean {
-  return isKeyless(inputs) && ((inputs.serviceAccount ?? null) !== null || isBundledS3Driver(inputs.driver));
+  const { driver, parent, serviceAccount = null } = inputs;
+  const isNamed = hasTrait(driver, "namesRights") && !isAppBucketUrn(parent) && !isAppAccessUrn(parent);
+  return isKeyless(inputs) && ((serviceAccount !== null && !isNamed) || isBundledS3Driver(driver));
 }
 
 /**
@@ -77,7 +81,7 @@ export function checkServiceAccount(
       () => 'requires authenticationType "IAM".',
     );
   }
-  if (!requiresRoles(inputs)) return;
+  if (!requiresRoles(inputs) && !(isKeyless(inputs) && hasTrait(driver, "namesRights"))) return;
   const account = serviceAccountOf(inputs) ?? null;
   if (account === null) {
     if (!isUnknown(inputs.objects))
@@ -92,6 +96,7 @@ export function checkServiceAccount(
   }
   if (declaredRotation !== undefined)
     failures.add("rotation", "does not apply to a ServiceAccount, which has no key. Remove it.");
+  if (!requiresRoles(inputs)) return;
   const unsupported =
     isRecord(driver.s3) && (driver.s3.oidc ?? null) === null
       ? "Access for a ServiceAccount requires s3.oidc on the Driver, and SeaweedFS, MinIO, Ceph 20 or Amazon S3."
@@ -112,12 +117,9 @@ export async function serviceAccountParameters(
   const account = serviceAccountOf(inputs) ?? null;
   if (!isKeyless(inputs) || account === null) return {};
   const { namespace, name } = account;
-  if (
-    objects === undefined ||
-    requiresRoles(inputs) ||
-    (await reportedCapabilities(ctx, driver, target)).includes("roles")
-  )
+  if (requiresRoles(inputs) || (await reportedCapabilities(ctx, driver, target)).includes("roles"))
     return { [serviceAccountParameter]: `${namespace}/${name}` };
+  if (objects === undefined || hasTrait(driver, "namesRights")) return {};
   ctx.log.warn(
     modelNamed(objects.model).requests.access,
     `${namespace}/${objects.access.name}`,

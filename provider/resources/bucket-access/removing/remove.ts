@@ -13,6 +13,7 @@ import type { RunContext } from "../../../run/context";
 import type { Observations } from "../../../keys/facts";
 import { errorText } from "../../../util/error-text";
 import { CosiError, errorDetail, withCode, withDiagnosticsLast, render, step } from "../../../util/errors";
+import { select } from "../../../util/select";
 import { identifyAccess } from "../../../run/resource-id";
 import { isNew } from "../../../run/steps";
 import { finishPostponedDelete } from "../../bucket/removing/postponed-delete";
@@ -158,7 +159,11 @@ async function revokeEntry(
   if (outputs.accountId === null) await lifecycle?.requireOwn();
   if (outputs.nothingMade === true) return lifecycle?.markRevoked(outputs);
   if (outputs.accountId === null) return revokeUnconfirmed(ctx, outputs, { deletesObjects: isFinal });
-  const account = { accountId: outputs.accountId, granted: outputs.granted, ...issuedFields(outputs) };
+  const account = {
+    accountId: outputs.accountId,
+    ...select(outputs, ["granted", "__grantedWith"]),
+    ...issuedFields(outputs),
+  };
   await revoke(permit, ctx, outputs, account, {
     journal: lifecycle,
     ...(isFinal && { containsCredentials: oldCredentialDetector(ctx, outputs) }),

@@ -30,6 +30,7 @@ import { revokeWaitingTokens } from "../granting/renewal";
 import { accountOf, bucketsOf } from "../granting/replacement";
 import type { AccessOutputs, WaitingAccount } from "../state";
 import type { AccessRecord } from "../../../run/access-records";
+import { firstOfFamily } from "../../../contracts/traits";
 
 /** Runs the grant of a new account, which lists the keys that stay valid beside it in `retiredAccounts`. */
 export async function inheritingKeys<Result extends { outs?: AccessOutputs }>(
@@ -145,8 +146,9 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
         const lifecycle = stored.objects && accessLifecycle(ctx, stored.objects);
         await revokeWaitingTokens(ctx, access, key);
         await lifecycle?.markRevokeSent({ name });
+        const { issued, contract: __grantedWith = firstOfFamily(stored.driver.contract) } = terms;
         // An earlier run may have revoked the key, so NOT_FOUND counts as success.
-        await sendRevoke(permit, ctx, access, { accountId, issued: terms.issued }, { earlierAttempt: true });
+        await sendRevoke(permit, ctx, access, { accountId, issued, __grantedWith }, { earlierAttempt: true });
         await lifecycle?.markRevoked({ name });
       },
     };

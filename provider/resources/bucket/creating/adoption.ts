@@ -1,4 +1,5 @@
 import { status } from "@grpc/grpc-js";
+import type { BucketInfo } from "../../../contracts/contract";
 import { extensionClient } from "../../../contracts/extension/client";
 import { copyDatabaseAdvice } from "../../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../../contracts/metadata";
@@ -17,6 +18,7 @@ import { connect } from "../../driver/driver-reference";
 import { modelNamed } from "../../model-registry";
 import { explanationOf } from "../checking/missing-bucket";
 import { dataNoun } from "../checking/store-name";
+import { lookUpBucket } from "../checking/bucket-lookup";
 import type { BucketInputs, CheckedInputs } from "../state";
 import { targetOf } from "../target";
 
@@ -50,25 +52,27 @@ export function validateTakeOwnership(failures: CheckFailures, inputs: BucketInp
  * Verifies that a bucket exists before it is adopted, and that the driver can grant logins for the database of an
  * `AppDatabase`. Does nothing if the driver has no call for that.
  *
+ * @returns The bucket's details, if the contract's own call has read them.
  * @throws CosiError `BucketNotFound` or `AdoptionFailed`
  */
 export async function requireExisting(
   ctx: RunContext,
   inputs: CheckedInputs,
   bucketId: string,
-): Promise<void> {
+): Promise<BucketInfo | null | undefined> {
   // Any other deployment may be used only through `existingAccount`, which works with every database.
   const isDatabase = isAppDatabaseUrn(inputs.parent);
-  if (!(isDatabase ? isBundledPostgresDriver(inputs.driver) : servesExtension(ctx, inputs.driver))) return;
+  const isBundled = isDatabase ? isBundledPostgresDriver(inputs.driver) : servesExtension(ctx, inputs.driver);
   const target = { ...targetOf(ctx, inputs, bucketId), limitSeconds: lookupLimitSeconds };
   try {
+    if (!isBundled) return await lookUpBucket(ctx, inputs, bucketId, lookupLimitSeconds);
     const client = extensionClient(connect(ctx, inputs.driver), target);
     // Without a key, the driver does not look for the database.
     await (isDatabase
       ? client.getDeploymentSettings({ deploymentId: bucketId, keys: ["connectionLimit"] })
       : client.getBucketSettings({ bucketId, fields: [] }));
   } catch (error) {
-    if (hasCode(error, status.UNIMPLEMENTED)) return;
+    if (hasCode(error, status.UNIMPLEMENTED)) return undefined;
     if (isDatabase && isForeignDatabase(error)) throw foreignDatabase(inputs, bucketId, error);
     if (!hasCode(error, status.NOT_FOUND)) {
       // A failed lookup does not prove that the bucket is missing: the driver may lack the right to read its tags.
@@ -82,6 +86,7 @@ export async function requireExisting(
       throw notFound(inputs, bucketId, error);
     }
   }
+  return undefined;
 }
 
 /**
