@@ -1,6 +1,7 @@
 import type { DriverReference } from "../../provider/driver/reference";
 import type { ConnectionSettings } from "../../provider/driver/settings";
 import { alwaysOkDriver } from "./cosi-v1alpha1";
+import { translatingDriver } from "./cosi-v1alpha2";
 import { FakeDriver } from "./fake-driver";
 import { Lifecycle, type Properties } from "./lifecycle";
 import { driverReference, quickSettings } from "./settings";
@@ -18,7 +19,7 @@ import {
  * each contract. Paths and properties are translated automatically; `translate` converts expected text.
  */
 export interface ContractUnderTest {
-  readonly name: "cosi.v1alpha1" | "deployment.v1alpha1";
+  readonly name: "cosi.v1alpha1" | "cosi.v1alpha2" | "deployment.v1alpha1";
   /** The resources, with the input and output names of `Bucket` and `BucketAccess`. */
   readonly bucket: Lifecycle;
   readonly access: Lifecycle;
@@ -76,6 +77,18 @@ const cosi: ContractUnderTest = {
   },
 };
 
+const cosiV1alpha2: ContractUnderTest = {
+  ...cosi,
+  name: "cosi.v1alpha2",
+  silentDriver: translatingDriver,
+  alwaysOkDriver: (name) => alwaysOkDriver(name, translatingDriver()),
+  strictDriver: (name) => new StrictDriver(name, translatingDriver()),
+  settings: (endpoint) => quickSettings(endpoint, "cosi.v1alpha2"),
+  driverReference: (endpoint, changes) =>
+    driverReference(endpoint, { contract: "cosi.v1alpha2", ...changes }),
+  onWire: (path) => path.replace("/cosi.v1alpha1.", "/sigs.k8s.io.cosi.v1alpha2."),
+};
+
 const ofDeployments = (path: string): string =>
   path.replace("/cosi.v1alpha1.", "/deployment.v1alpha1.").replace("Bucket", "Deployment");
 
@@ -113,7 +126,25 @@ export function forEachContract(
   tests: (contract: ContractUnderTest) => void,
   timeout?: number,
 ): void {
-  for (const contract of Object.values(contractsUnderTest)) {
+  defineSuites(Object.values(contractsUnderTest), title, tests, timeout);
+}
+
+/** Adds cosi.v1alpha2, for a suite whose fake uses names as IDs and returns only the credentials of S3. */
+export function forAllContracts(
+  title: string,
+  tests: (contract: ContractUnderTest) => void,
+  timeout?: number,
+): void {
+  defineSuites([...Object.values(contractsUnderTest), cosiV1alpha2], title, tests, timeout);
+}
+
+function defineSuites(
+  contracts: readonly ContractUnderTest[],
+  title: string,
+  tests: (contract: ContractUnderTest) => void,
+  timeout?: number,
+): void {
+  for (const contract of contracts) {
     describe(`${title} (${contract.name})`, function () {
       if (timeout !== undefined) this.timeout(timeout);
       tests(contract);

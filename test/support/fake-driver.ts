@@ -23,6 +23,15 @@ export type Answer = Uint8Array | { code: number; message?: string; metadata?: g
 /** Computes a response. `earlier` counts previous calls to the path. A promise delays the response. */
 export type Responder = (body: Buffer, earlier: number) => Answer | Promise<Answer>;
 
+/** Converts between the messages on the wire and those of the contract in which a test is written. */
+export interface Translation {
+  request(path: string, body: Buffer): Buffer;
+  /** @param request The translated request. */
+  response(path: string, response: Uint8Array, request: Buffer): Uint8Array;
+  /** The RPCs that only the contract on the wire has, by their path. */
+  readonly unrecorded: Readonly<Record<string, (body: Buffer) => Uint8Array>>;
+}
+
 /**
  * A gRPC server that records raw requests and sends scripted responses. It stores no buckets; storage
  * behavior is tested with real drivers.
@@ -38,7 +47,10 @@ export class FakeDriver {
   #server = new grpc.Server();
   #inFlight = 0;
 
-  constructor(private readonly onWire: (path: string) => string = (path) => path) {}
+  constructor(
+    private readonly onWire: (path: string) => string = (path) => path,
+    private readonly translation?: Translation,
+  ) {}
 
   /** Sets the handler for a path. Paths without one return UNIMPLEMENTED. */
   on(path: string, responder: Responder): this {
@@ -83,7 +95,7 @@ export class FakeDriver {
   }
 
   #services(): [grpc.UntypedServiceImplementation, grpc.ServiceDefinition][] {
-    const methods = [...this.#responders.keys()];
+    const methods = [...this.#responders.keys(), ...Object.keys(this.translation?.unrecorded ?? {})];
     return methods.map((method) => {
       const definition: grpc.ServiceDefinition = {
         [method]: {
@@ -97,7 +109,9 @@ export class FakeDriver {
         },
       };
       const handler: grpc.handleUnaryCall<Buffer, Buffer> = (call, callback) => {
-        void this.#answer(method, call, callback);
+        const unrecorded = this.translation?.unrecorded[method];
+        if (unrecorded === undefined) void this.#answer(method, call, callback);
+        else callback(null, Buffer.from(unrecorded(call.request)));
       };
       return [{ [method]: handler }, definition];
     });
@@ -110,9 +124,10 @@ export class FakeDriver {
   ): Promise<void> {
     this.#inFlight += 1;
     const earlier = this.calls.filter((known) => known.path === method).length;
+    const body = this.translation?.request(method, call.request) ?? call.request;
     this.calls.push({
       path: method,
-      body: call.request,
+      body,
       authority: call.getHost(),
       metadata: call.metadata.getMap(),
       at: Date.now(),
@@ -123,8 +138,9 @@ export class FakeDriver {
     });
     const responder = this.#responders.get(method);
     try {
-      const answer = await (responder?.(call.request, earlier) ?? { code: grpc.status.UNIMPLEMENTED });
-      if (answer instanceof Uint8Array) callback(null, Buffer.from(answer));
+      const answer = await (responder?.(body, earlier) ?? { code: grpc.status.UNIMPLEMENTED });
+      if (answer instanceof Uint8Array)
+        callback(null, Buffer.from(this.translation?.response(method, answer, body) ?? answer));
       else {
         const { code, message = "", metadata = new grpc.Metadata() } = answer;
         callback(Object.assign(new Error(message), { code, details: message, metadata }));

@@ -54,6 +54,15 @@ export const targets: readonly Target[] = [
   guard("provider/util/cli-options.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
   guard("provider/resources/bucket/removing/skipped-users.ts"),
+  ...[
+    "provider/resources/driver/former-contract.ts",
+    "provider/resources/bucket/checking/bucket-lookup.ts",
+    "provider/resources/bucket-access/removing/other-contract.ts",
+  ].map((file) => ({ ...guard(file), tests: [ownTest("provider/resources/driver/former-contract.ts")] })),
+  ...["provider/contracts/cosi-v1alpha2/requests.ts", "provider/driver/call/dialect.ts"].map((file) => ({
+    ...guard(file),
+    tests: [ownTest("provider/contracts/cosi-v1alpha2/adapter.ts")],
+  })),
   guard("provider/resources/bucket/settings/resent-parameters.ts"),
   guard("provider/pulumi/replaced-provider.ts"),
   guard("provider/pulumi/cluster-proof.ts"),

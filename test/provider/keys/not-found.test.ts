@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { forEachContract } from "../../support/contracts-under-test";
+import { forAllContracts } from "../../support/contracts-under-test";
 import { printed, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 import type { StrictDriver } from "../../support/strict-driver";
 
 const variable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 
-forEachContract("a revoke that is answered with NOT_FOUND", (contract) => {
+forAllContracts("a revoke that is answered with NOT_FOUND", (contract) => {
   const { access, strictDriver, driverReference, ids } = contract;
   let driver: StrictDriver;
   let granted: Properties;

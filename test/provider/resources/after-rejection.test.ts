@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { forEachContract } from "../../support/contracts-under-test";
+import { forAllContracts } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
 import type { FakeDriver } from "../../support/fake-driver";
@@ -8,7 +8,7 @@ import type { Lifecycle, Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
 
 /** A rejection is final for the current run. The next run sends the program's current inputs. */
-forEachContract("after a rejection", (contract) => {
+forAllContracts("after a rejection", (contract) => {
   const { bucket, access, alwaysOkDriver, driverReference, translate: say, ids } = contract;
   let driver: FakeDriver;
   let ofBucket: (changes?: Properties) => Properties;

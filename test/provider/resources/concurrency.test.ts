@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { DriverCreateBucketRequest } from "../../../gen/cosi.v1alpha1/cosi/v1alpha1/cosi";
-import { forEachContract } from "../../support/contracts-under-test";
+import { forAllContracts } from "../../support/contracts-under-test";
 import { answers, paths } from "../../support/cosi-v1alpha1";
 import type { Answer } from "../../support/fake-driver";
 import { beginRun, closeConnections } from "../../support/run";
 
 const buckets = 20;
 
-forEachContract("calls for different buckets", (contract) => {
+forAllContracts("calls for different buckets", (contract) => {
   const { bucket, alwaysOkDriver, driverReference, ids } = contract;
 
   beforeEach(beginRun);

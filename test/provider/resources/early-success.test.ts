@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { forEachContract } from "../../support/contracts-under-test";
+import { forAllContracts } from "../../support/contracts-under-test";
 import { assertCode, errorWith } from "../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
 import { beginRun, closeConnections } from "../../support/run";
@@ -9,7 +9,7 @@ import { lostResponse, type StrictDriver } from "../../support/strict-driver";
 const taken = { code: status.ALREADY_EXISTS, message: "taken" };
 
 /** A driver that applies a call, loses the response and reports the retry as already done. */
-forEachContract("a response that refers to an earlier attempt", (contract) => {
+forAllContracts("a response that refers to an earlier attempt", (contract) => {
   const { bucket, access, strictDriver, driverReference, translate: say, ids } = contract;
   const alreadyExists = say(/^\[\w+AlreadyExists\] .*\nDriverCreateBucket: ALREADY_EXISTS /);
   let driver: StrictDriver;

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
-import { forEachContract } from "../../../support/contracts-under-test";
+import { forAllContracts } from "../../../support/contracts-under-test";
 import { errorWith } from "../../../support/errors";
 import type { FakeDriver } from "../../../support/fake-driver";
 import type { Properties } from "../../../support/lifecycle";
 import { beginRun, closeConnections } from "../../../support/run";
 
 /** Resources of a driver whose socket is now served by another driver. */
-forEachContract("a socket that is another driver's by now", (contract) => {
+forAllContracts("a socket that is another driver's by now", (contract) => {
   const { bucket, access, alwaysOkDriver, driverReference, ids } = contract;
   const ofBucket = { logicalName: "photos", deletionPolicy: "Delete" };
   const ofAccess = { logicalName: "reader", bucketName: "b1", bucketId: "b1" };

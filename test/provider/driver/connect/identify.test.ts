@@ -52,7 +52,7 @@ describe("the driver identity call", () => {
       [
         "names v1alpha2 where that is served",
         () => without(noService).on(v1alpha2, is),
-        /sigs\.k8s\.io\.cosi\.v1alpha2.*not supported.* cosi\.v1alpha1/,
+        /it serves cosi\.v1alpha2.*contract to "cosi\.v1alpha2"/,
       ],
       [
         "names a pre-alpha driver where the identity has another call",

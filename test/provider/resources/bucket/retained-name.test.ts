@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { forEachContract } from "../../../support/contracts-under-test";
+import { forAllContracts } from "../../../support/contracts-under-test";
 import { errorWith } from "../../../support/errors";
 import { failedResource, printed, wire, type Properties } from "../../../support/lifecycle";
 import { configureMoves, beginRun, closeConnections } from "../../../support/run";
 import { lostResponse, type StrictDriver } from "../../../support/strict-driver";
 
-forEachContract("a replacement that leaves the old bucket", (contract) => {
+forAllContracts("a replacement that leaves the old bucket", (contract) => {
   const { bucket, strictDriver, driverReference, translate: say, ids } = contract;
   let driver: StrictDriver;
   let inputs: (changes?: Properties) => Properties;

@@ -65,10 +65,13 @@ describe("a Driver whose contract is changed", () => {
   };
 
   const ofDeployments: readonly ContractName[] = ["deployment.v1alpha1", "database.v1alpha1"];
+  /** former-contract.test.ts covers the change between these. */
+  const ofCosi: readonly ContractName[] = ["cosi.v1alpha1", "cosi.v1alpha2"];
   const isOfBuckets = (contract: ContractName): boolean => !ofDeployments.includes(contract);
 
   for (const before of contractNames.filter(isOfBuckets)) {
     for (const after of contractNames.filter((name) => isOfBuckets(name) && name !== before)) {
+      if (ofCosi.includes(before) && ofCosi.includes(after)) continue;
       it(`is rejected in the preview of existing resources, from ${before} to ${after} [GRPC-015]`, async () => {
         const reference = driverReference("unix:///run/cosi/cosi.sock", { contract: before });
         const changed = { ...reference, contract: after };

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import * as pulumi from "@pulumi/pulumi";
 import { referenceOutput } from "../../../../provider/resources/driver/driver-reference";
 import { secretOutput } from "../../../../provider/util/values";
-import { forEachContract } from "../../../support/contracts-under-test";
+import { forAllContracts } from "../../../support/contracts-under-test";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { answers, driverName, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
@@ -14,7 +14,7 @@ import { driverProvider as provider } from "../../../support/providers";
 
 const unknown = pulumi.runtime.unknownValue;
 
-forEachContract("Driver", (contract) => {
+forAllContracts("Driver", (contract) => {
   const {
     bucket,
     access,
