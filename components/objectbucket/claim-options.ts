@@ -50,7 +50,9 @@ export function validateOptions(args: ObjectBucketClaimArgs): ClaimOptions {
     );
   }
   if (grantsAtCreate && args.additionalBucketClaims !== undefined) {
-    throw new ProblemError("additionalBucketClaims requires a Driver with the contract cosi.v1alpha1.");
+    throw new ProblemError(
+      "additionalBucketClaims requires a Driver with the contract cosi.v1alpha1 or cosi.v1alpha2.",
+    );
   }
   if (grantsAtCreate && args.configChange === "resend") {
     throw new ProblemError(

@@ -1,6 +1,7 @@
 // A Driver can change between cosi.v1alpha1 and cosi.v1alpha2. The specification does not promise that a driver keeps
 // its IDs, and a delete or revoke of an unknown ID succeeds. So these calls prefer the contract that issued the ID.
 import type { ContractName } from "../../contracts/contract";
+import { sameDriverName } from "../../contracts/driver-name";
 import { hasTrait } from "../../contracts/traits";
 import { DriverCallError } from "../../driver/call/driver-call-error";
 import { type Connection, connectionTo } from "../../driver/connection";
@@ -8,7 +9,7 @@ import type { DriverReference } from "../../driver/reference";
 import { connectionSettingsOf } from "../../driver/settings";
 import type { RunContext } from "../../run/context";
 import { servesExtension } from "./capabilities";
-import { connect } from "./driver-reference";
+import { connect, driverNameOf } from "./driver-reference";
 
 /** True if the Driver's present contract may not know an ID. The bundled driver has the same IDs in both. */
 export function mayLackId(ctx: RunContext, driver: DriverReference, issuedBy = driver.contract): boolean {
@@ -34,10 +35,11 @@ export async function connectToIssuer(
   const settings = connectionSettingsOf({ ...ctx.drivers.current(driver), contract });
   const connection = connectionTo(ctx.connections, settings);
   try {
-    await connection.identity();
-    return { connection, knowsId: true };
+    // A call is sent only to a driver of the expected name, which the user may have changed along with the contract.
+    const { name = "" } = (await connection.identity()) ?? {};
+    if (sameDriverName(name, driverNameOf(ctx, driver))) return { connection, knowsId: true };
   } catch (error) {
     if (!(error instanceof DriverCallError) || error.details.errorCode !== "WrongDriver") throw error;
-    return { connection: connect(ctx, driver), knowsId: false };
   }
+  return { connection: connect(ctx, driver), knowsId: false };
 }

@@ -94,4 +94,17 @@ describe("an existing CRD", () => {
   it("is rejected with another version", () => {
     assert.match(problemOf(wanted.new, definition("Cluster", oldSchema, "v2")) ?? "", /serves v2, .*v1/);
   });
+
+  it("of another version of COSI is rejected with the advice to use an AppBucket, which no other CRD gets", () => {
+    const ofCosi = (crd: CustomResourceDefinition) => ({
+      ...crd,
+      spec: { ...crd.spec, group: "objectstorage.k8s.io" },
+    });
+    const found = definition("Cluster", oldSchema, "v1alpha2");
+    assert.match(
+      problemOf(ofCosi(wanted.new), ofCosi(found)) ?? "",
+      /serves v1alpha2.* AppBucket with a driver/,
+    );
+    assert.doesNotMatch(problemOf(wanted.new, found) ?? "", /AppBucket/);
+  });
 });

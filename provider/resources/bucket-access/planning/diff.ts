@@ -27,6 +27,7 @@ import { accountOf, requireGrantableSuccessor } from "../granting/replacement";
 import { isOtherServiceAccount } from "./service-account";
 import { ownedAccount, type AccessOutputs } from "../state";
 import { warnOfGainedRights } from "../../gained-rights";
+import { requireModeKept } from "./enforced-rights";
 
 /** Plans a replacement, a rotation or an update in place. An access holds no data, so no replacement is rejected. */
 export async function diff(
@@ -37,6 +38,7 @@ export async function diff(
 ): Promise<pulumi.dynamic.DiffResult> {
   maskGranted(ctx, olds);
   const record = ctx.accesses.at(history);
+  if (reason === "program") requireModeKept(ctx, olds, news);
   const replaces = replacingInputs(olds, news);
   // If the key's provider deletes first, Pulumi asks whether to delete the access along with the key. No Pod could move
   // before that delete, so the answer is no, and the access is replaced once the new key exists.

@@ -1,12 +1,14 @@
 import { usedRightsParameters, type RightsParameter } from "../../../contracts/extension/key-rights";
-import { hasTrait } from "../../../contracts/traits";
+import { hasTrait, traitsOf } from "../../../contracts/traits";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
 import { isAppAccessUrn, isAppBucketUrn } from "../../../util/type-token";
 import { isUnknown, readRecord, readStringMap } from "../../../util/values";
-import { isBundledS3Driver, recordedUnsupported } from "../../driver/capabilities";
+import { CosiError, revert } from "../../../util/errors";
+import { isBundledS3Driver, recordedUnsupported, servesExtension } from "../../driver/capabilities";
 import { adopted } from "../adopting/existing-account";
 import type { AccessInputs } from "../inputs";
+import type { AccessOutputs } from "../state";
 import { accessModeProblem } from "../../../contracts/fields/access-mode";
 
 /**
@@ -35,6 +37,24 @@ export function checkEnforcedRights(ctx: RunContext, failures: CheckFailures, in
     failures.validate("parameters", readStringMap(inputs.parameters)["accessMode"], accessModeProblem);
   const problem = recordedUnsupported(ctx, inputs.driver, enforcedRights(inputs));
   if (problem !== undefined) failures.add("", problem, "UnsupportedFeature");
+}
+
+/**
+ * Stops a change to a contract without access modes. A vendor's driver would get `accessMode` as a parameter, and if it
+ * ignores that, the next rotation would silently grant full rights.
+ */
+export function requireModeKept(ctx: RunContext, olds: AccessOutputs, news: AccessInputs): void {
+  const { __grantedWith: contract = olds.driver.contract } = olds;
+  const { accessMode = "rw" } = readStringMap(news.parameters);
+  const losesModes =
+    hasTrait({ contract }, "namesRights") && traitsOf(news.driver.contract)?.namesRights === false;
+  if (!losesModes || accessMode === "rw" || adopted(news) !== undefined || servesExtension(ctx, news.driver))
+    return;
+  throw new CosiError("UnsupportedFeature", [
+    `Access ${olds.logicalName} is limited by accessMode, which the contract ${news.driver.contract} cannot request.`,
+    revert(`Revert the Driver's contract to ${contract}.`),
+    "Alternatively, replace accessMode with the driver's own parameters. If the driver reads a parameter of that name, declare a new access.",
+  ]);
 }
 
 /** The prefix of an access with the bundled driver. */

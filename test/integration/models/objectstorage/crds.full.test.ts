@@ -154,7 +154,12 @@ describe("the custom resource definitions", function () {
     await createForeign("Bucket", { versions });
     await assert.rejects(
       installed.create(inputs),
-      errorWith("UnusableCrd", "buckets.objectstorage.k8s.io", /serves v1alpha2.* v1alpha1/),
+      errorWith(
+        "UnusableCrd",
+        "buckets.objectstorage.k8s.io",
+        /serves v1alpha2.* v1alpha1/,
+        "AppBucket with a driver",
+      ),
     );
     assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
     await remove("buckets.objectstorage.k8s.io");

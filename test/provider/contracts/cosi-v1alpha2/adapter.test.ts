@@ -292,7 +292,7 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
       );
     });
 
-    it("stops a create and a grant before they reach the store", async () => {
+    it("stops a create and a grant before they reach the store [CASE-C33]", async () => {
       untagged();
       await assert.rejects(buckets.create(bucket()), stop);
       await assert.rejects(accesses.create(access()), stop);

@@ -3,7 +3,7 @@ import { status } from "@grpc/grpc-js";
 import type { ContractName } from "../../../../provider/contracts/contract";
 import type { DriverReference } from "../../../../provider/driver/reference";
 import { AccessStack } from "../../../support/access-stack";
-import { paths as v1Paths } from "../../../support/cosi-v1alpha1";
+import { answers, paths as v1Paths } from "../../../support/cosi-v1alpha1";
 import { paths, VendorDriver } from "../../../support/cosi-v1alpha2";
 import { assertCode, errorWith } from "../../../support/errors";
 import { failedResource, Lifecycle, printed, type Properties } from "../../../support/lifecycle";
@@ -156,6 +156,29 @@ describe("a Driver that changes between cosi.v1alpha1 and cosi.v1alpha2, with a 
     ctx.drivers.learn(driver(v2).seed, { servesExtension: true });
     await accesses.delete(outputs);
     assert.deepEqual([vendor.rpcs().at(-1), store.requests], ["v2 RevokeBucketAccess", []]);
+  });
+
+  it("stops the loss of an access mode in the preview, but not a revert or the bundled driver", async () => {
+    const limited = (accessMode: string) => ({ parameters: { accessMode } });
+    const stack = new AccessStack({ ...access(v2), ...limited("ro") });
+    await stack.up();
+    await assert.rejects(
+      stack.hasChanges({ driver: driver(v1) }),
+      errorWith("UnsupportedFeature", "accessMode", `contract to ${v2}`),
+    );
+    for (const edit of [
+      { parameters: { readOnly: "true" } },
+      limited("rw"),
+      { driver: driver(v1, { driverName: "s3.pulumi-cosi.dev" }) },
+    ])
+      assert.equal(await stack.hasChanges({ driver: driver(v1), ...edit }), true);
+    await (await movedAccess(v1, v2, limited("ro"))).up({ driver: driver(v1) });
+  });
+
+  it("tries the key if the old contract has another driver name", async () => {
+    const stack = await movedAccess(v1, v2);
+    vendor.override = (path) => (path === v1Paths.getInfo ? answers.info("former.example.com") : undefined);
+    await assert.rejects(stack.destroy(), errorWith("KeyStillValid"));
   });
 
   it("does not take a failure of the old contract for its absence", async () => {
