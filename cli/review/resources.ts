@@ -105,12 +105,14 @@ export function reasonOf(step: PlannedStep): string {
     .map((reason) => causeName(step, reason));
   return named.length === 0
     ? "a dependency is replaced, or replacement was requested"
-    : `${named.join(", ")} changed`;
+    : `${[...new Set(named)].join(", ")} changed`;
 }
 
 /** A replacing input in the program's terms. An access copies the name and the ID from its bucket, so no program sets them. */
 function causeName(step: PlannedStep, input: string): string {
   if (isAccess(step) && /^((bucket|deployment)(Name|Id)|claimUid)$/.test(input)) return `its ${nounOf(step)}`;
+  const hasRole = [step.before, step.after].some((state) => state?.inputs["__existingRole"] !== undefined);
+  if (isData(step) && hasRole && ["name", "existingDeploymentId"].includes(input)) return "existingDatabase";
   return isData(step) && input === "name" ? nameInputOf(step.before?.links.parent) : input;
 }
 

@@ -1,5 +1,6 @@
 import { isRecord, readList, readRecord } from "../../provider/util/values";
 import { moreAnonymousAccess } from "./anonymous";
+import { actsAsRole, otherRole } from "./existing-role";
 import type { Finding } from "./finding";
 import { moreBuckets, otherClass, widerModes } from "./mode";
 import type { PlannedState, PlannedStep } from "./preview";
@@ -58,7 +59,7 @@ function withoutClassLookup(step: PlannedStep, steps: readonly PlannedStep[]): P
 
 function modeFindings(step: PlannedStep): Finding[] {
   return [
-    ...widerModes(step),
+    ...(actsAsRole(step) ? otherRole(step) : widerModes(step)),
     ...widerRights(step),
     ...moreBuckets(step),
     ...otherClass(step),

@@ -16,6 +16,8 @@ const labels = new Map<string, Label>([
   ["right", extraRight],
   ["borrowed", { code: "borrowed-rights", summary: "rights will end" }],
   ["owner", { code: "changed-owner", summary: "owner changed" }],
+  ["roleLogin", { code: "role-can-log-in", summary: "role can log in" }],
+  ["rolePower", { code: "powerful-role", summary: "role too powerful" }],
 ]);
 
 /** @param access The name of the access. */

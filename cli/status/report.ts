@@ -116,6 +116,8 @@ export const findingCodes = [
   "extra-right",
   "borrowed-rights",
   "changed-owner",
+  "role-can-log-in",
+  "powerful-role",
   "missing-record",
   "missing-secret",
   "changed-secret",

@@ -1,6 +1,7 @@
 // Finds the accesses of a state, and what the state says about each. Makes no request.
 import { contractNames } from "../../provider/contracts/contract";
 import { contractTraits, deploymentProperties } from "../../provider/contracts/traits";
+import { existingRoleParameter } from "../../provider/contracts/postgres-parameters";
 import { componentTypes, isAppComponent, resourceTypes, typeName } from "../../provider/models/descriptors";
 import { requireKnownFormat } from "../../provider/pulumi/state-format";
 import { readStoredOutputs } from "../../provider/plugin/stored-state";
@@ -200,7 +201,9 @@ export function declaredRights({ entry, bucket, source }: StoredAccess): Declare
   const at = (...paths: string[]) => shownText(shown, ...paths);
   const state = { inputs: shown, outputs: shown };
   const hasDefault = hasBundledDriver(state) && !at("driver.contract")?.startsWith("cosi-2020");
-  const defaultMode = hasDefault ? (isDatabase(entry) ? "readwrite" : "rw") : null;
+  const role = isDatabase(entry) ? at(`parameters.${existingRoleParameter}`) : null;
+  const ofLogin = role === null ? "readwrite" : `role:${role}`;
+  const defaultMode = hasDefault ? (isDatabase(entry) ? ofLogin : "rw") : null;
   const mode = isAdopted(state)
     ? null
     : (at(isDatabase(entry) ? "parameters.mode" : "parameters.accessMode") ?? defaultMode);

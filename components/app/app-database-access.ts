@@ -5,9 +5,10 @@ import { guardedArguments } from "../kubernetes/component-resource";
 import { ProblemError, validateInput } from "../kubernetes/validation";
 import type { AppDatabase, AppLoginArgs } from "./app-database";
 import { AppLogin } from "./app-workload";
-import { databaseLogin } from "./database-login";
+import { databaseLogin, type LoginParameters } from "./database-login";
+import { existingRoleOf } from "./existing-database";
 import { describeLoginSecret } from "./hidden-secrets";
-import { createScope, requireArguments } from "./scope";
+import { createScope, requireArguments, type AppScope } from "./scope";
 
 /** The rights of an {@link AppDatabaseAccess}. */
 export type DatabaseAccessMode = "connect" | "ro" | "rw" | "admin";
@@ -31,6 +32,13 @@ export interface AppDatabaseAccessArgs extends AppLoginArgs {
    * @default "rw"
    */
   accessMode?: pulumi.Input<DatabaseAccessMode>;
+  /**
+   * The existing role that the login acts as. A database with `existingDatabase` requires it in place of `accessMode`,
+   * and any other database rejects it. A change replaces the login.
+   *
+   * @default none
+   */
+  role?: pulumi.Input<string>;
 }
 
 /**
@@ -47,13 +55,13 @@ export class AppDatabaseAccess extends AppLogin {
 
   /**
    * The role to name in grants and row policies. Unlike `PGUSER`, it survives rotations. It belongs to this access
-   * alone, except that all `admin` logins of a database share one.
+   * alone, except that all `admin` logins of a database share one. With `role`, it is that role.
    */
   declare readonly roleName: pulumi.Output<string>;
 
   constructor(name: string, args: AppDatabaseAccessArgs, opts?: pulumi.ComponentResourceOptions) {
     super(AppDatabaseAccess.__pulumiType, name, opts);
-    args = guardedArguments(this, args);
+    args = guardedArguments(this, args, { role: {} });
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabaseAccess", args);
     const given = withoutNulls(args);
@@ -61,15 +69,21 @@ export class AppDatabaseAccess extends AppLogin {
     const inherited = { cluster: ofDatabase.cluster, isRequired: false };
     const place = { namespace: given.namespace ?? ofDatabase.namespace, cluster: given, inherited };
     const scope = createScope(named, place, opts);
-    const mode = validateInput(scope, given.accessMode, (known: DatabaseAccessMode | undefined) => {
-      const problem = choiceProblem(known ?? "rw", Object.keys(driverModes));
-      if (problem !== undefined) throw new ProblemError(`accessMode ${problem}.`);
-      return driverModes[known ?? "rw"];
-    });
+    const existingRole = existingRoleOf(scope, database, given);
+    const parameters = existingRole ? { existingRole } : modeParameters(scope, given);
     const declareLogin = databaseLogin(scope, { ...defaults, ...given });
-    const { outputs, roleName } = declareLogin(database, { mode, stableRole: "true" });
+    const { outputs, roleName } = declareLogin(database, parameters);
     Object.assign(this, outputs, { roleName });
     describeLoginSecret(this, name, given, database.deployment);
     this.registerOutputs({ roleName: this.roleName, secretName: this.secretName });
   }
+}
+
+function modeParameters(scope: AppScope, { accessMode }: AppDatabaseAccessArgs): LoginParameters {
+  const mode = validateInput(scope, accessMode, (known: DatabaseAccessMode | undefined) => {
+    const problem = choiceProblem(known ?? "rw", Object.keys(driverModes));
+    if (problem !== undefined) throw new ProblemError(`accessMode ${problem}.`);
+    return driverModes[known ?? "rw"];
+  });
+  return { mode, stableRole: "true" };
 }

@@ -17,6 +17,7 @@ import { direct } from "../kubernetes/public-outputs";
 import type { SecretKeysArgs } from "../secrets/secret-content";
 import { AppLogin } from "./app-workload";
 import { databaseLogin } from "./database-login";
+import { existingDatabaseOf } from "./existing-database";
 import { describeLoginSecret } from "./hidden-secrets";
 import { adminRoleName, type Database } from "./login-outputs";
 import { createScope, requireArguments, type AppScope } from "./scope";
@@ -64,12 +65,31 @@ export interface AppDatabaseArgs extends AppLoginArgs, DatabaseSettings {
    */
   takeOwnershipFrom?: pulumi.Input<string>;
   /**
+   * Uses a database that the driver did not create, with logins that act as one of its roles. The database and the role
+   * are never changed or deleted, so settings such as `extensions` are rejected. Read this input from the stack's
+   * configuration, so that no other stack of the program gets that database.
+   *
+   * @default the driver creates a database
+   */
+  existingDatabase?: pulumi.Input<ExistingDatabase>;
+  /**
    * Driver-specific parameters of the database. A change replaces it with an empty one, except for `extensions`,
    * `connectionLimit`, `onDelete` and `ownsDatabase` of the bundled driver.
    *
    * @default the driver's defaults
    */
   parameters?: pulumi.Input<Record<string, pulumi.Input<string>>>;
+}
+
+/** A PostgreSQL database that the driver did not create. */
+export interface ExistingDatabase {
+  /** Name of the database on the server. A change is a switch to other data. */
+  name: pulumi.Input<string>;
+  /**
+   * The role that owns the application's objects, usually its present login. The component's login has all of that
+   * role's rights, in every database of the server.
+   */
+  role: pulumi.Input<string>;
 }
 
 /** The arguments that {@link AppDatabase} and `AppDatabaseAccess` share. */
@@ -166,7 +186,7 @@ export class AppDatabase extends AppLogin {
   /**
    * The role to name in grants and row policies. Unlike `PGUSER`, it survives rotations. All `admin` logins of the
    * database share it. The Secret does not have it. Secret if the database's name is. Empty unless the driver is
-   * `deployment-driver-postgres`.
+   * `deployment-driver-postgres`. With `existingDatabase`, it is that input's `role`.
    */
   readonly roleName: pulumi.Output<string>;
   readonly #source: AccessSource;
@@ -177,7 +197,9 @@ export class AppDatabase extends AppLogin {
     const named = { component: this, logicalName: name };
     requireArguments(named, "AppDatabase", args);
     const given = withoutNulls(args);
-    const { driver, databaseName, existingDeploymentId } = given;
+    const { driver, databaseName } = given;
+    const existing = existingDatabaseOf(named, given);
+    const existingDeploymentId = existing?.name ?? given.existingDeploymentId;
     const place = { namespace: given.namespace, cluster: select(given, ["kubeconfig", "context"]) };
     const scope = createScope(named, place, opts, inPlace);
     const declareLogin = databaseLogin(scope, given);
@@ -189,18 +211,23 @@ export class AppDatabase extends AppLogin {
         __secretTarget,
         ...(databaseName === undefined ? {} : { name: direct(databaseName) }),
         ...(existingDeploymentId === undefined ? {} : { existingDeploymentId: direct(existingDeploymentId) }),
+        ...(existing && { __existingRole: existing.role }),
         ...select(given, [...inPlace, "parameters", "takeOwnershipFrom"]),
       },
       { parent: this, ...ignoreChangesFor(scope, sameNames(...inPlace)) },
     );
-    const database = { deployment, hasSecretName: isSecretInput([databaseName, existingDeploymentId]) };
+    const hasSecretName = isSecretInput([databaseName, existingDeploymentId]);
+    const database = { deployment, hasSecretName, isExisting: existing !== undefined };
     this.#source = { scope, database, defaults: select(given, ["caBundle"]) };
     // The tables of an `admin` account belong to a shared role, so its successor can alter them.
-    const { outputs, publish } = declareLogin(database, { mode: "admin" });
+    const { outputs, publish, roleName } = declareLogin(
+      database,
+      existing ? { existingRole: existing.role } : { mode: "admin" },
+    );
     Object.assign(this, outputs);
     this.deploymentId = publish(deployment.deploymentId);
     describeLoginSecret(this, name, given, deployment);
-    this.roleName = publish(adminRoleName(database));
+    this.roleName = roleName ?? publish(adminRoleName(database));
     this.registerOutputs({ deploymentId: this.deploymentId, secretName: this.secretName });
   }
 

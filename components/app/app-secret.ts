@@ -40,7 +40,7 @@ export function appSecret(
 ): (
   target: DeepInput<KubernetesTarget>,
   entries: Omit<SecretContent, "checksum">,
-  ofDatabase?: Pick<AppSecretArgs, "tlsDefaults" | "__caFolder" | "__roleName">,
+  ofDatabase?: Pick<AppSecretArgs, "tlsDefaults" | "__caFolder" | "__roleName" | "__existingRole">,
 ) => WrittenSecret {
   validateNow(scope, () => {
     const problem = args.secretName === undefined ? objectNameProblem(scope.logicalName) : undefined;

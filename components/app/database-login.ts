@@ -2,6 +2,7 @@ import * as pulumi from "@pulumi/pulumi";
 import { caKey } from "../../provider/contracts/credentials/postgres";
 import type { CredentialEntries } from "../../provider/contracts/credentials/reader";
 import { computedName } from "../../provider/contracts/fields/naming";
+import { secretOf } from "../../provider/pulumi/derive";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
   definesKey,
@@ -10,6 +11,7 @@ import {
 } from "../../provider/resources/bucket-access/credentials/secret-data";
 import { LayoutError } from "../../provider/resources/bucket-access/credentials/secret-layouts";
 import { DeploymentAccess } from "../../provider/resources/deployment-access/deployment-access";
+import type { ExistingRole } from "../../provider/resources/deployment/existing-database";
 import { select } from "../../provider/util/select";
 import { digest, withoutNulls } from "../../provider/util/values";
 import type { ComponentResource } from "../kubernetes/component-resource";
@@ -31,15 +33,20 @@ import { secretLocation } from "./storage";
 interface DeclaredLogin {
   readonly outputs: Omit<AppLogin, keyof ComponentResource>;
   readonly publish: Publish;
-  /** Only with `stableRole`. */
+  /** Only with `stableRole` or `existingRole`. */
   readonly roleName: pulumi.Output<string> | undefined;
 }
+
+/** The parameters of the grant. */
+export type LoginParameters =
+  | { mode: pulumi.Input<string>; stableRole?: "true" }
+  | { existingRole: pulumi.Output<string> };
 
 /** Validates the Secret's arguments, and returns the function that declares a login and its Secret. */
 export function databaseLogin(
   scope: AppScope,
   args: AppLoginArgs,
-): (database: Database, parameters: { mode: pulumi.Input<string>; stableRole?: "true" }) => DeclaredLogin {
+): (database: Database, parameters: LoginParameters) => DeclaredLogin {
   const given = select(args, ["caBundle", "secretMountPath", "secretKeys", "secretTemplates"]);
   const declareSecret = appSecret(scope, args, given);
   const options = validateInput(scope, given as DeepInput<SecretOptions>, (known: SecretOptions) => {
@@ -49,6 +56,12 @@ export function databaseLogin(
   return (database, parameters) => {
     const { deployment } = database;
     const driver = deployment.driverResource();
+    const { mode, stableRole, existingRole } = {
+      mode: undefined,
+      stableRole: undefined,
+      existingRole: undefined,
+      ...parameters,
+    };
     const access = new DeploymentAccess(
       scope.logicalName,
       {
@@ -76,12 +89,13 @@ export function databaseLogin(
       { data: keys.prior, additions: keys.data },
       {
         __caFolder: "",
-        __roleName: parameters.stableRole && pulumi.unsecret(validateInput(scope, keys.data, stableRoleIn)),
+        __roleName: stableRole && pulumi.unsecret(validateInput(scope, keys.data, stableRoleIn)),
+        __existingRole: existingRole && roleAtDriver(deployment, existingRole),
         tlsDefaults: {
           dataWithout: pulumi.secret(keys.withoutTlsDefaults),
           checksum: checksumOf(keys.data),
           caFolder: pulumi.unsecret(keys.caFolder),
-          options: pulumi.all([tls, parameters.mode]).apply(digest),
+          options: pulumi.all([tls, mode]).apply(digest),
           mountsOwnCa: tls.apply(({ hasBundle, mountPath }) => hasBundle && mountPath !== undefined),
         },
       },
@@ -89,6 +103,7 @@ export function databaseLogin(
     const mounted = pulumi
       .all([secret.name, secret.__caFolder, args.secretMountPath])
       .apply(([name, folder, ownPath]) => caVolumes(name, folder, ownPath !== undefined));
+    const roleName = existingRole ?? secret.__roleName;
     return {
       outputs: {
         ...outputs,
@@ -97,9 +112,14 @@ export function databaseLogin(
         volumeMounts: publish(mounted.volumeMounts),
       },
       publish,
-      roleName: secret.__roleName && publish(secret.__roleName),
+      roleName: roleName && publish(roleName),
     };
   };
+}
+
+function roleAtDriver(deployment: Database["deployment"], role: pulumi.Output<string>) {
+  const existing = { driver: deployment.driverResource().reference(), database: deployment.name, role };
+  return secretOf(existing) as pulumi.Output<ExistingRole>;
 }
 
 /** A driver that ignores `stableRole` may also ignore `mode`, so its login must not reach a workload. */

@@ -1,6 +1,6 @@
 export { AppBucket } from "./app-bucket";
 export { AppBucketAccess } from "./app-bucket-access";
-export { AppDatabase, type AppDatabaseArgs, type AppLoginArgs } from "./app-database";
+export { AppDatabase, type AppDatabaseArgs, type AppLoginArgs, type ExistingDatabase } from "./app-database";
 export {
   AppDatabaseAccess,
   type AppDatabaseAccessArgs,

@@ -19,6 +19,8 @@ import type { AppLogin } from "./app-workload";
 export interface Database {
   readonly deployment: Deployment;
   readonly hasSecretName: Promise<true | undefined>;
+  /** The AppDatabase has `existingDatabase`. */
+  readonly isExisting: boolean;
 }
 
 interface Login {

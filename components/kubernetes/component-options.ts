@@ -1,4 +1,5 @@
 // Pulumi applies most options only to a component's own entry in the state, which has no inputs and no provider.
+import { fromStackConfiguration } from "../../provider/contracts/extension/database-settings";
 import * as pulumi from "@pulumi/pulumi";
 import {
   hasOption,
@@ -49,7 +50,7 @@ const alternatives: Readonly<Record<string, { readonly replace: string; readonly
   "cosi:index:AppBucketAccess": { replace: rotate, select: adoptKey },
   "cosi:index:AppDatabase": {
     replace: rotateLogin,
-    select: "To use an existing database, set existingDeploymentId.",
+    select: `To use an existing database, set existingDeploymentId, or existingDatabase if the driver did not create it. ${fromStackConfiguration}`,
   },
   "cosi:index:AppDatabaseAccess": {
     replace: rotateLogin,

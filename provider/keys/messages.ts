@@ -70,6 +70,13 @@ function nameList(names: readonly string[]): string {
 export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCode, Message] {
   const kindOf = ({ code, isRollingOut }: DeferredFailure) => (isRollingOut === true ? "rollingOut" : code);
   const texts: Record<ReturnType<typeof kindOf>, (names: string) => Message> = {
+    RoleCanLogIn: () => [
+      ...new Set(
+        failures
+          .filter(({ code }) => code === "RoleCanLogIn")
+          .map(({ subject, sql }) => openRoleText(subject, sql)),
+      ),
+    ],
     KeyStillValid: (names) =>
       `The driver reported a revoke, but the old keys of these accounts still work: ${names}. Delete those accounts ` +
       "in the store, because no later update tracks them.",
@@ -92,6 +99,15 @@ export function deferredFailure(failures: readonly DeferredFailure[]): [ErrorCod
   const sentences = groups.map(({ text, found }) => text(nameList(found.map(({ subject }) => subject))));
   const end = repeat("Then run `pulumi up` again to finish the update, which fails for this only once.");
   return [groups[0]?.found[0]?.code ?? "OldKeyInUse", [sentences, end]];
+}
+
+/** For the existing role that a login has acted as, after that login may have leaked. */
+export function openRoleText(role: string, sql: string | undefined): string {
+  return (
+    `The role ${role} can still log in or has sessions, and whoever had the old login could set its password. Once no ` +
+    `application logs in as that role, run ${sql === undefined ? "the SQL that `pulumi-cosi status` prints" : `\`${sql}\``}. ` +
+    "After a leak, also check the role's grants and functions."
+  );
 }
 
 /** The progress line of a wait. Terminals cut a long line, so it starts with the workloads. */

@@ -25,6 +25,7 @@ const maxNotes = 100;
 const codes: readonly unknown[] = [
   "KeyStillValid",
   "OldKeyInUse",
+  "RoleCanLogIn",
   "WorkloadUnavailable",
 ] satisfies DeferredFailure["code"][];
 
@@ -54,7 +55,7 @@ export async function noteFailures(
   // Pulumi deletes the old entries of one access concurrently.
   await ctx.objectLocks.run(`${failureAnnotation} ${pathOf(secret)}`, () =>
     annotateSecret(ctx, account, secret, (live) => ({
-      [failureAnnotation]: JSON.stringify([...notesIn(live), ...failures].slice(-maxNotes)),
+      [failureAnnotation]: JSON.stringify([...notesIn(live), ...failures.map(withoutSql)].slice(-maxNotes)),
     })),
   );
 }
@@ -150,10 +151,14 @@ function inDoubt(error: unknown): true {
 function notesIn(live: LiveSecret | undefined): DeferredFailure[] {
   try {
     const notes: unknown = JSON.parse(annotationOf(live, failureAnnotation) ?? "[]");
-    return Array.isArray(notes) ? notes.filter(isNote) : [];
+    return Array.isArray(notes) ? notes.filter(isNote).map(withoutSql) : [];
   } catch {
     return [];
   }
+}
+
+function withoutSql(failure: DeferredFailure): DeferredFailure {
+  return failure.sql === undefined ? failure : { ...failure, sql: undefined };
 }
 
 function isNote(note: unknown): note is DeferredFailure {

@@ -29,6 +29,7 @@ import {
   warnOfValidKey,
   workloadsOf,
 } from "./messages";
+import { reportOpenRole, type FindOpenRole } from "./open-role";
 import { periodOfHiddenKey } from "./periods";
 import { deferFailures, failuresForPods, noteFailures, supersedeNotes } from "./pending-failure";
 import { awaitRestart, isOutage, noteOldPods, pendingRestartOf } from "./pending-restart";
@@ -57,6 +58,7 @@ export interface KeyAccess {
   readonly isGone?: () => Promise<boolean | undefined>;
   /** Tries the revoked key at its store. True only if the store keeps accepting it. */
   readonly stillWorks?: (() => Promise<boolean>) | undefined;
+  readonly findOpenRole?: FindOpenRole | undefined;
 }
 
 /**
@@ -90,6 +92,10 @@ export async function revokeKey(ctx: RunContext, old: OldKey, access: KeyAccess)
     );
   if (isAdopted) warnOfHolders(ctx, account.label, facts);
   if (decision.action === "revoke") await sendPermitted(ctx, old, facts, access);
+  // A later update revokes a waiting key, and does not fail. So the update that has replaced the key fails.
+  const isJustReplaced = old.method === "delete" && account.record.replaced?.name === key.name;
+  if (decision.action === "keep" && isJustReplaced && mayHaveLeaked(old, facts))
+    await reportOpenRole(ctx, account, access.findOpenRole, { fails: true });
   return decision;
 }
 
@@ -120,7 +126,10 @@ async function sendPermitted(
   await access.send(permit);
   account.record.recordKey(key.name, { validity: "revoked" });
   ctx.accesses.oldKeys.failures.push(...failures);
-  if (successor !== undefined && mayHaveLeaked(old, facts)) await tryRevokedKey(ctx, old, facts, access);
+  if (successor !== undefined && mayHaveLeaked(old, facts)) {
+    await tryRevokedKey(ctx, old, facts, access);
+    await reportOpenRole(ctx, account, access.findOpenRole, { fails: old.method === "delete" });
+  }
   const isProvisional = listingOf(old)?.isProvisional === true;
   if (isProvisional && old.method === "delete") await recordRevokedKeys(ctx, account, [key]);
   const wasWaiting = (facts.listed === true && !isProvisional) || account.waitingKeys.includes(key);

@@ -261,6 +261,8 @@ export interface EmptyReplacement {
   readonly resourceNames: readonly [string, ...string[]];
   /** The edit with which the resource keeps its data through the change, as an instruction. */
   readonly adoption: string | undefined;
+  /** A sentence about the inputs in `causes`. */
+  readonly note?: string;
 }
 
 /**
@@ -291,6 +293,7 @@ export function rejectEmptyReplacement({ moves }: RunContext, replacement: Empty
         )
       : revert("To keep using the data, revert the change, or limit it to the stack that it is meant for."),
     adoption === undefined ? "" : thisStackOnly,
+    replacement.note ?? "",
     moves.leaveData.advice(old[0], isDistinct ? name : resourceNames[0]),
   ]);
 }

@@ -8,6 +8,7 @@ import {
   type KeyRights,
   type RightsParameter,
 } from "../contracts/extension/key-rights";
+import { existingRoleParameter } from "../contracts/postgres-parameters";
 import { contractTerms } from "../contracts/registry";
 import type { GrantedRights } from "../run/access-records";
 import type { RunContext } from "../run/context";
@@ -80,7 +81,17 @@ export function gainedRights(
 ): string[] {
   return isKey
     ? [...gainedOnBuckets(before, after), ...gainedByLimits(before, after)]
-    : gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]);
+    : gainedByLogin(before, after);
+}
+
+/** The rights of an existing role are unknown, so those of any other login may be wider or narrower. */
+function gainedByLogin(before: Rights, after: Rights): string[] {
+  const [old, next] = [before, after].map(({ parameters }) => parameters?.[existingRoleParameter]);
+  if (next === undefined)
+    return old === undefined ? gainedByMode(before.parameters?.["mode"], after.parameters?.["mode"]) : [];
+  return next === old
+    ? []
+    : [`act as ${after.secretParameters === true ? "another role" : `the role ${next}`}`];
 }
 
 /** True if a key with `after` can do anything on one bucket that a key with `before` cannot, or if that is unknown. */

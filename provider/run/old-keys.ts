@@ -2,9 +2,11 @@ import type { ErrorCode } from "../util/errors";
 
 /** Something that fails the update, but only once every old key has ended. This is a stored format. */
 export interface DeferredFailure {
-  readonly code: Extract<ErrorCode, "KeyStillValid" | "OldKeyInUse" | "WorkloadUnavailable">;
-  /** The account or the workload that the error names. */
+  readonly code: Extract<ErrorCode, "KeyStillValid" | "OldKeyInUse" | "RoleCanLogIn" | "WorkloadUnavailable">;
+  /** The account, the role or the workload that the error names. */
   readonly subject: string;
+  /** For `RoleCanLogIn`: the statements that disable the role. It is never read from a note, which others can edit. */
+  readonly sql?: string | undefined;
   /** A rollout is replacing the workload's Pods, so another restart would not help. */
   readonly isRollingOut?: boolean;
   /** For `OldKeyInUse`: the key's ID, the Secrets that had it, and the time by which the workload's Pods had read it. */

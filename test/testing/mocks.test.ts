@@ -380,6 +380,25 @@ describe("pulumi-cosi/testing", () => {
     assert.deepEqual(await secretsOf(() => appDatabase(settings)), await secretsOf(appDatabase));
   });
 
+  it("puts existingDatabase into the Secrets of a database and its access", async () => {
+    const declare = () => {
+      const driver = new cosi.Driver("postgres", { endpoint, contract: "deployment.v1alpha1" });
+      const existingDatabase = { name: "wiki", role: "owner" };
+      const database = new cosi.AppDatabase("orders", { namespace, driver, existingDatabase });
+      return [database, new cosi.AppDatabaseAccess("reports", { database, role: "reader" })];
+    };
+    const secrets = await secretsOf(declare);
+    assert.deepEqual(
+      [secrets["orders"]?.["PGDATABASE"], secrets["reports"]?.["PGDATABASE"]],
+      ["wiki", "wiki"],
+    );
+    await setMocks();
+    assert.deepEqual(
+      (await outputsOf(declare)).map(({ roleName }) => roleName),
+      ["owner", "reader"],
+    );
+  });
+
   it("changes the Pod annotations of an AppDatabase only with a rotation", async () => {
     const annotations: unknown[] = [];
     for (const trigger of [1, 1, 2]) {

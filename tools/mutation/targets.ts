@@ -97,6 +97,7 @@ export const targets: readonly Target[] = [
   ofReview("data", "data", "review", "controller", "former-adopters"),
   guard("cli/review/former-adopters.ts"),
   ofReview("deletion", "data", "review", "protection", "deleted-with", "credentials"),
+  ofReview("existing-role", "databases"),
   ofReview("expiry", "settings", "parameters"),
   ofReview("parameters", "parameters", "classes", "validation", "released-settings"),
   ofReview("settings", "settings", "classes"),

@@ -3,7 +3,7 @@ import type {
   ReleasedBucket,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
-  copyDatabaseAdvice,
+  foreignDatabaseAdvice,
   mutableParameters,
 } from "../../../provider/contracts/extension/database-settings";
 import { currentOrigin } from "../../common/calls/origin";
@@ -221,7 +221,7 @@ export class Deployments {
       await rejectMissingRecords(session, this.driver, id);
       throw new DriverError("failed-precondition", "the database was not created by this driver", {
         reason: "Foreign",
-        advice: copyDatabaseAdvice,
+        advice: foreignDatabaseAdvice,
       });
     }
     if (role?.record?.complete !== true || database.broken) {

@@ -20,6 +20,10 @@ import {
   type UpdateDeploymentSettingsRequest,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/extension";
 import {
+  ExistingDatabaseServiceService as existingService,
+  type InspectExistingDatabaseRequest,
+} from "../../../gen/extension.v1/pulumicosi/extension/v1/existing_database";
+import {
   ReachServiceService as reachService,
   type GetBucketReachRequest,
 } from "../../../gen/extension.v1/pulumicosi/extension/v1/reach";
@@ -42,6 +46,8 @@ export function extensionClient(caller: Caller, target: CallTarget) {
     takeBucketOwnership: (request: TakeBucketOwnershipRequest) => call(service.takeBucketOwnership, request),
     takeDeploymentOwnership: (request: TakeDeploymentOwnershipRequest) =>
       call(deploymentService.takeDeploymentOwnership, request),
+    inspectExistingDatabase: (request: InspectExistingDatabaseRequest) =>
+      call(existingService.inspectExistingDatabase, request),
     listBucketAliases: (request: ListBucketAliasesRequest) => call(service.listBucketAliases, request),
     recordDeletionPolicy: (request: RecordDeletionPolicyRequest) =>
       call(policyService.recordDeletionPolicy, request),

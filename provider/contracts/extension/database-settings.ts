@@ -75,6 +75,11 @@ export function dropsOnDelete(declared: Declared): boolean {
   return effectiveParameters(declared)["onDelete"] === "drop";
 }
 
+/** Ends each message that names `existingDatabase`. */
+export const fromStackConfiguration =
+  "Read existingDatabase from the stack's configuration, so that only the intended stack gets that database.";
+
 /** For a database that the bundled driver did not create. */
-export const copyDatabaseAdvice =
-  "copy its data into a new database (docs/app-database.md#move-a-database-in)";
+export const foreignDatabaseAdvice =
+  "use it through existingDatabase of an AppDatabase, read from the stack's configuration so that no other stack gets " +
+  "it (docs/existing-database.md)";

@@ -90,6 +90,7 @@ export const limits: Limits = {
   // Existing data
   existingBucketId: optionalText,
   existingDeploymentId: optionalText,
+  existingDatabase: { members: { name: {}, role: {} } },
   existingBucketName: decidingText,
   existingDeploymentName: decidingText,
   bucketName: optionalText,

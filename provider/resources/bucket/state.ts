@@ -77,6 +77,8 @@ export interface BucketInputs
   waitUntilReady?: boolean;
   readyTimeoutSeconds?: number;
   existingBucketId?: string;
+  /** The role of an AppDatabase's `existingDatabase`, whose name is in `existingBucketId`. */
+  __existingRole?: string;
   /** The adopted bucket's former owner. The state has this input only once the store has confirmed the transfer. */
   takeOwnershipFrom?: string;
   bucketIdentifier?: Record<string, string>;
@@ -168,6 +170,7 @@ export const inputKeys = [
   "waitUntilReady",
   "readyTimeoutSeconds",
   "existingBucketId",
+  "__existingRole",
   "takeOwnershipFrom",
   "bucketIdentifier",
   "revokeNotFound",

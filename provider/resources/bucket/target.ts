@@ -1,5 +1,5 @@
 import type { CallTarget, InputAdvice } from "../../contracts/contract";
-import { copyDatabaseAdvice } from "../../contracts/extension/database-settings";
+import { foreignDatabaseAdvice } from "../../contracts/extension/database-settings";
 import { contractTerms } from "../../contracts/registry";
 import { driverNameOf } from "../driver/driver-reference";
 import { modelNamed } from "../model-registry";
@@ -17,8 +17,8 @@ const appDatabaseAdvice: InputAdvice = {
   policyInput: "deletionPolicy",
   existingId: "existingDeploymentId",
   nameTaken:
-    "choose another databaseName, or adopt a database of this driver with existingDeploymentId instead. Any other " +
-    `database cannot be adopted, so ${copyDatabaseAdvice}`,
+    "choose another databaseName, or adopt a database of this driver with existingDeploymentId instead. If the " +
+    `driver did not create the database, ${foreignDatabaseAdvice}`,
 };
 
 /** The advice for a child of an app component, which has other inputs than the core resources. */

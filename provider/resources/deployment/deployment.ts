@@ -111,6 +111,8 @@ export interface DeploymentArgs extends DatabaseSettings {
   deploymentClassName?: pulumi.Input<string>;
   /** The policy was not copied from the class, so it can change in place. @internal */
   ownDeletionPolicy?: boolean;
+  /** With `existingDeploymentId`, the role of an AppDatabase's `existingDatabase`. @internal */
+  __existingRole?: pulumi.Input<string>;
   /** A `SecretTarget` to verify before the create. @internal */
   __secretTarget?: pulumi.Input<object | undefined>;
   /** The Kubernetes objects that describe the deployment. @internal */

@@ -27,6 +27,7 @@ import {
 } from "../bucket/checking/bucket-guard";
 import { requireSecretTarget } from "../secret-target";
 import { checkDatabaseName, rejectRenamedDatabase } from "./database-name";
+import { checkExistingDatabase } from "./existing-database";
 import { applySettingsAfter, checkSettings, refreshSettings } from "./settings";
 
 /** A deployment has the lifecycle of a bucket, with its own settings and property names. */
@@ -34,8 +35,9 @@ export function createProvider(ctx: RunContext) {
   const { terms } = deploymentV1alpha1;
   const store = bucketGuard(ctx);
   const operations = withSteps<BucketInputs, BucketOutputs>(ctx, identifyBucket, {
-    async check(olds, news, history) {
+    async check(olds, given, history) {
       const own = new CheckFailures();
+      const news = checkExistingDatabase(own, given);
       checkSettings(own, news);
       const result = await check(ctx, olds, checkDatabaseName(own, news), history, terms.resource);
       return { ...result, failures: [...(result.failures ?? []), ...(own.result(news).failures ?? [])] };

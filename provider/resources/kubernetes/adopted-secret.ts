@@ -286,6 +286,15 @@ export async function overwrittenSince(
   return differs ? (stringAt(metadata, "creationTimestamp") ?? undefined) : undefined;
 }
 
+/** The values that a removal restores. */
+export async function savedValues(
+  client: KubernetesClient,
+  found: KubernetesObject,
+): Promise<Record<string, string>> {
+  const backup = await readBackup(client, found);
+  return backup === undefined ? {} : decoded(secretFormat, backup);
+}
+
 /**
  * Deletes the backup and removes this package's annotations. Call it after the component's entries have been removed.
  */

@@ -6,6 +6,7 @@ import type { PriorData } from "../../kubernetes/prior-data";
 import type { KeyPlan } from "../../run/access-records";
 import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
+import type { ExistingRole } from "../deployment/existing-database";
 import type { ChecksumInputs } from "./app-secret-checksum";
 
 /**
@@ -31,6 +32,8 @@ export interface DatabaseSecretInputs {
   __roleName?: string;
   /** The stored `tlsDefaults.options`. Its presence marks a Secret that has the TLS defaults. */
   __tlsOptions?: string;
+  /** For a login of `existingDatabase`, whose role the Secret's delete asks about. Secret, as the Driver's settings can be. */
+  __existingRole?: ExistingRole;
 }
 
 export const databaseSecretKeys = ["__caFolder", "__roleName", "__tlsOptions"] as const;

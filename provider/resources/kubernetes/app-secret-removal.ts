@@ -27,6 +27,7 @@ import {
   overwrittenSince,
   ownAnnotations,
   prepareAdoptedWrite,
+  savedValues,
   writtenData,
   type SharedContent,
   type Written,
@@ -34,6 +35,7 @@ import {
 import type { AppSecretOutputs } from "./app-secret";
 import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
+import { requireRestorableLogin } from "./disabled-login";
 import { foreignSecretError } from "./foreign-secret";
 import { withKeyTimes } from "./key-annotations";
 
@@ -124,6 +126,15 @@ async function release(
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
+  if (removed.__existingRole !== undefined) {
+    // An edited value stays, whatever the backup has.
+    const backup = await savedValues(client, found);
+    const saved = Object.fromEntries(Object.entries(backup).filter(([key]) => !edited.includes(key)));
+    await requireRestorableLogin(ctx, found, removed.__existingRole, {
+      written: writtenData(found, removed),
+      saved,
+    });
+  }
   // Two cases need no check of the Pods here. If the component only moves to another Secret, its key is not revoked. If
   // somebody has edited its values, the time of the adoption no longer shows which key a Pod has, so the delete of the
   // access decides, as in any other removal.

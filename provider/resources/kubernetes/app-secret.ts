@@ -96,7 +96,15 @@ export type AppSecretOutputs = AppSecretInputs &
 
 type SecretHistory = History<AppSecretInputs, AppSecretOutputs>;
 
-const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
+const updatedKeys = [
+  "data",
+  "labels",
+  "annotations",
+  "stack",
+  "isDefaultName",
+  "restartWorkloads",
+  "__existingRole",
+] as const;
 const inputKeys = [
   "kubernetes",
   "namespace",
@@ -352,6 +360,7 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
     kubernetes: targetOutput(kubernetes),
     ...(typeof kubernetes?.kubeconfig === "string" && { __clusterSettings: settingsOf(kubernetes) }),
     data: secretOutput(data),
+    ...(outputs.__existingRole && { __existingRole: secretOutput(outputs.__existingRole) }),
     namespace,
     name,
     stack,

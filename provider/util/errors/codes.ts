@@ -175,6 +175,10 @@ interface AccessCodes {
   SecretNotRotated: never;
   /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
   RevertedKeyInUse: never;
+  /** A `trigger` has replaced a login of an [existing database](existing-database.md#end-the-move), but the role that it acted as can still log in, possibly with a password that a leaked login has set. Run the SQL in the message. The update fails for this only once. */
+  RoleCanLogIn: never;
+  /** A removal would restore the login of a role with `NOLOGIN` to an adopted Secret. [Enable the role with a new password](existing-database.md#leave), and repeat the command. */
+  RoleDisabled: never;
   /** `restartWorkloads: true` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. In a rotation, the error also says [whether the old key is valid](rotation-reference.md#failed-updates). */
   RestartFailed: never;
   /** Warning: the update could not restart the named workloads, for the reason in the message. Replace their Pods yourself. For later rotations, allow `get` and `patch` on them, or set `rotation.overlapHours` to let Jobs finish. */
@@ -239,7 +243,7 @@ interface ClaimCodes {
   CredentialsRevoked: never;
   /** An interrupted destroy may have deleted the bucket. Finish the destroy, then run `pulumi up`. */
   DeletionIncomplete: never;
-  /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. For an `AppDatabase`, the driver did not create the database, so [copy it in](app-database.md#move-a-database-in). */
+  /** The ObjectBucketClaim is missing, unbound, incomplete or managed elsewhere. Fix the cause in the message, or remove the claim from the program. For an `AppDatabase`, either the driver did not create the database of `existingDeploymentId`, so [use `existingDatabase`](existing-database.md) from the stack's configuration, or the driver rejects the database or role of `existingDatabase`. */
   AdoptionFailed: never;
   /** The change cannot be applied to an existing or adopted claim. Revert it, or declare a new claim. */
   ClaimImmutable: never;

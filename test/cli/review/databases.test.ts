@@ -84,6 +84,45 @@ describe("the review of a database", () => {
     assert.deepEqual(replace({ existingDeploymentId: "orders-1" }), []);
   });
 
+  it("names existingDatabase for a switch to or from it", () => {
+    const existing = { name: "wiki", existingDeploymentId: "wiki", __existingRole: "wiki" };
+    for (const [before, after] of [
+      [{}, existing],
+      [existing, {}],
+    ]) {
+      const replace = step("replace", type, "orders", { ...stored, ...before }, { ...stored, ...after });
+      const found = findingsOf({ ...replace, urn, replaceReasons: ["existingDeploymentId", "name"] });
+      assert.equal(
+        found.find(({ category }) => category === "workload-disrupted")?.why,
+        "existingDatabase changed",
+      );
+    }
+  });
+
+  it("counts another existing role as wider access, but not a rotation or a first login", () => {
+    const access = languages.TypeScript("DeploymentAccess");
+    const as = (existingRole: string) => ({ driver, parameters: { existingRole } });
+    const widened = (op: string, before: object | undefined, after: object, ...replaceReasons: string[]) =>
+      findingsOf({ ...step(op, access, "reports", before, after), replaceReasons })
+        .filter(({ category }) => category === "access-widening")
+        .map(({ what, why }) => `${what}: ${why}`);
+    assert.match(
+      widened("replace", as("reader"), as("wiki"), "parameters").join(),
+      /all rights of the role wiki: its role was reader/,
+    );
+    assert.equal(widened("replace", as("[secret]"), as("[secret]"), "parameters").length, 1);
+    assert.match(widened("replace", { driver }, as("wiki"), "parameters").join(), /its role changed/);
+    assert.match(
+      widened("update", as("reader"), as(unknownText)).join(),
+      /does not show: its role was reader/,
+    );
+    assert.deepEqual(widened("replace", as("wiki"), as("wiki"), "parameters"), []);
+    assert.deepEqual(widened("update", as("[secret]"), as("[secret]")), []);
+    assert.deepEqual(widened("create", undefined, as(unknownText)), []);
+    assert.deepEqual(widened("replace", as("wiki"), as("wiki"), "rotation"), []);
+    assert.deepEqual(widened("create", undefined, as("wiki")), []);
+  });
+
   it("says that a deletion drops the tables", () => {
     const before = { ...stored, deletionPolicy: "Delete", dropOnDelete: true };
     const [finding] = findingsOf({ ...step("delete", type, "orders", before), urn });

@@ -72,6 +72,39 @@ describe("AppDatabase", () => {
   }
 });
 
+describe("existingDatabase", () => {
+  const existingDatabase = { name: "wiki", role: "owner" };
+  const perStack = "stack's configuration";
+
+  for (const [args, access, text] of [
+    [{ existingDatabase, existingDeploymentId: "wiki" }, undefined, "both set"],
+    [
+      { existingDatabase: { name: "template1", role: "owner" } },
+      undefined,
+      "existingDatabase.name is reserved",
+    ],
+    [{ existingDatabase: { name: "", role: "owner" } }, undefined, "existingDatabase.name is empty"],
+    [
+      { existingDatabase: { name: "wiki", role: "pg_monitor" } },
+      undefined,
+      "existingDatabase.role is reserved",
+    ],
+    [{ existingDatabase: Promise.resolve({ role: "owner" }) }, undefined, "existingDatabase.name is missing"],
+    [{ existingDatabase }, {}, "role is required"],
+    [{ existingDatabase }, { role: "reader", accessMode: "ro" }, "accessMode cannot be enforced"],
+    [{}, { role: "reader" }, "role needs a database with existingDatabase"],
+  ] as const) {
+    it(`is rejected with "${text}"`, async () => {
+      await assert.rejects(declare(args, { postgres }, access), errorWith("InvalidArgument", text, perStack));
+    });
+  }
+
+  it("has its role as roleName", async () => {
+    await declare({ existingDatabase });
+    assert.deepEqual(await resolveInput(database.roleName), { value: "owner", isSecret: false });
+  });
+});
+
 describe("AppDatabaseAccess", () => {
   for (const [args, text] of [
     [{ accessMode: "readonly" }, "accessMode"],

@@ -145,7 +145,8 @@ function reportUnrepaired(
 }
 
 export function describeExtra({ kind, description, remedy }: Extra): string {
-  if (kind === "borrowed" || kind === "owner") return `The account has ${description}. ${remedy}.`;
+  if (["borrowed", "owner", "roleLogin", "rolePower"].includes(kind))
+    return `The account has ${description}. ${remedy}.`;
   return `The account has ${description}, which the program did not grant. To remove it, ${remedy}.`;
 }
 

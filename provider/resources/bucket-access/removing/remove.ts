@@ -25,6 +25,7 @@ import { isShared, isUsedElsewhere, recoverAccount, sendRevoke, type RevocableAc
 import { retainedAccount } from "../adopting/existing-account";
 import { maskGranted } from "../granting/granted-secrets";
 import type { CheckedInputs } from "../inputs";
+import { openRoleFinder } from "../checking/existing-role";
 import { KeyVerifier } from "../checking/key-verifier";
 import { revokeWaitingTokens } from "../granting/renewal";
 import {
@@ -72,6 +73,7 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
           send,
           isGone: () => isAccountGone(ctx, outputs),
           stillWorks: () => KeyVerifier.stillWorks(ctx, outputs),
+          findOpenRole: openRoleFinder(ctx, outputs),
         },
       ));
   if (decision.action !== "revoke") {

@@ -21,6 +21,7 @@ import { plain, secretOutput } from "../../../util/values";
 import { tryStore } from "../../store/store-presence";
 import { accessLifecycle } from "../../model-registry";
 import { isUsedElsewhere, sendRevoke, setAdditionalBuckets } from "../calls";
+import { openRoleFinder } from "../checking/existing-role";
 import { nameUntracked, waitingKeyOf, warnOfAccess, warnOfEndedRestrictions } from "../checking/findings";
 import { maskGranted } from "../granting/granted-secrets";
 import type { AccessInputs } from "../inputs";
@@ -134,6 +135,7 @@ export function revokerOf(ctx: RunContext, stored: AccessOutputs): Revoker<Waiti
     return {
       observed: { shared: isUsedElsewhere(ctx, access, accountId) },
       isGone: () => isAccountGone(ctx, access),
+      findOpenRole: openRoleFinder(ctx, access),
       async send(permit) {
         // The refresh that found an untracked account may be days old. Another access can have been granted an account of
         // the same name since, so the record is read again.

@@ -1,7 +1,7 @@
 import { status } from "@grpc/grpc-js";
 import type { BucketInfo } from "../../../contracts/contract";
 import { extensionClient } from "../../../contracts/extension/client";
-import { copyDatabaseAdvice } from "../../../contracts/extension/database-settings";
+import { foreignDatabaseAdvice } from "../../../contracts/extension/database-settings";
 import { noOwner, ownerOf } from "../../../contracts/metadata";
 import { contractTerms, knownContract, propertyName } from "../../../contracts/registry";
 import { causeIn } from "../../../driver/call/cause";
@@ -12,6 +12,7 @@ import type { RunContext } from "../../../run/context";
 import { errorText } from "../../../util/error-text";
 import { CosiError, step } from "../../../util/errors";
 import { isAppDatabaseUrn } from "../../../util/type-token";
+import { requireUsableDatabase } from "../../deployment/existing-database";
 import { isBundledPostgresDriver } from "../../deployment/identity";
 import { servesExtension } from "../../driver/capabilities";
 import { connect } from "../../driver/driver-reference";
@@ -60,6 +61,11 @@ export async function requireExisting(
   inputs: CheckedInputs,
   bucketId: string,
 ): Promise<BucketInfo | null | undefined> {
+  const { driver, __existingRole: role } = inputs;
+  if (role !== undefined) {
+    await requireUsableDatabase(ctx, { driver, database: bucketId, role });
+    return undefined;
+  }
   // Any other deployment may be used only through `existingAccount`, which works with every database.
   const isDatabase = isAppDatabaseUrn(inputs.parent);
   const isBundled = isDatabase ? isBundledPostgresDriver(inputs.driver) : servesExtension(ctx, inputs.driver);
@@ -143,7 +149,7 @@ function foreignDatabase({ takeOwnershipFrom }: CheckedInputs, id: string, cause
   const inputs = `existingDeploymentId${takeOwnershipFrom === undefined ? "" : " and takeOwnershipFrom"}`;
   const text =
     `Database ${id} cannot be adopted, because it was not created by this driver. Remove ` +
-    `${inputs}, and ${copyDatabaseAdvice}.`;
+    `${inputs}, and ${foreignDatabaseAdvice}.`;
   return new CosiError("AdoptionFailed", text, { cause });
 }
 

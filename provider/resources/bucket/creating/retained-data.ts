@@ -1,5 +1,6 @@
 // DATA-020: no resource starts with new data while the store has its retained data, unless the stack's configuration says so.
 import type { ReleasedBucket } from "../../../../gen/extension.v1/pulumicosi/extension/v1/extension";
+import { foreignDatabaseAdvice } from "../../../contracts/extension/database-settings";
 import { hashLength } from "../../../contracts/fields/naming";
 import { ownerOf } from "../../../contracts/metadata";
 import { formatOrigin, originOf, parseOrigin } from "../../../contracts/origin";
@@ -207,6 +208,7 @@ export function adoptionAdvice(
   bucket: CheckedInputs & Partial<BucketOutputs>,
   id: string,
 ): string {
+  if (bucket.__existingRole !== undefined) return foreignDatabaseAdvice;
   const input = propertyName(bucket.driver, "existingBucketId");
   const name = bucket.bucketId === id ? bucket.name : id;
   return targetOf(ctx, bucket, id).advice?.adoption?.(id, name) ?? `set ${input}: ${JSON.stringify(id)}`;

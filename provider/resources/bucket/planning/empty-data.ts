@@ -1,4 +1,5 @@
 // DATA-019: when a resource would get another bucket or database than the one that has the application's data.
+import { fromStackConfiguration } from "../../../contracts/extension/database-settings";
 import { contractTerms, propertyName } from "../../../contracts/registry";
 import { rejectEmptyReplacement, rejectKeptName } from "../../../pulumi/left-data";
 import { afterRetain } from "../../../pulumi/move-error";
@@ -9,6 +10,7 @@ import { declaredUrn } from "../../../run/resource-records";
 import { isNew, type Options } from "../../../run/steps";
 import { describeUrn, nameInputOf } from "../../../util/type-token";
 import { isRecord, isUnknown } from "../../../util/values";
+import { involvesExistingDatabase, withExistingDatabase } from "../../deployment/existing-database";
 import { formerName } from "../../deployment/identity";
 import { isOtherDriver } from "../../driver/driver-reference";
 import { modelNamed } from "../../model-registry";
@@ -63,11 +65,12 @@ export function rejectEmptySuccessor(
     urn,
     subject: describeUrn(urn),
     noun: dataNoun(olds.driver),
-    causes: changedInputs(ctx, olds, replaces).map((input) =>
+    causes: withExistingDatabase(changedInputs(ctx, olds, replaces), olds, news).map((input) =>
       input === "name" ? nameInputOf(olds.parent) : propertyName(olds.driver, input),
     ),
     old: [bucketId, name],
     resourceNames: [program.logicalName, olds.logicalName],
+    ...(involvesExistingDatabase(olds, news) && { note: fromStackConfiguration }),
   } as const;
   const isMoved = isOtherDriver(olds.driver, news.driver);
   const copied = (edit: string) => (isMoved ? `copy the data to the new Driver's store and ${edit}` : edit);
@@ -98,8 +101,11 @@ export function rejectEmptySuccessor(
     ctx.moves.recordLeft(urn, move.old);
     return;
   }
-  const edit = adoption(news, bucketId, { isNamed: program.name !== undefined });
-  rejectEmptyReplacement(ctx, { ...move, name: nextName, adoption: copied(edit) });
+  // `existingDeploymentId` cannot adopt the database of `existingDatabase`.
+  const edit = involvesExistingDatabase(olds)
+    ? undefined
+    : copied(adoption(news, bucketId, { isNamed: program.name !== undefined }));
+  rejectEmptyReplacement(ctx, { ...move, name: nextName, adoption: edit });
 }
 
 /** Call for a replacement that deletes the old bucket. If that delete fails, the resource may adopt the bucket again. */

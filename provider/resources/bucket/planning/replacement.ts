@@ -1,4 +1,5 @@
 // Plans the replacement of a bucket or database: whether it is allowed, in which order it runs, and what it warns of.
+import { fromStackConfiguration } from "../../../contracts/extension/database-settings";
 import { hasAccount } from "../../../lifecycle/bucket-account";
 import type { CheckFailures } from "../../../pulumi/check-failures";
 import type { RunContext } from "../../../run/context";
@@ -6,6 +7,7 @@ import { gatherFacts } from "../../../deletion/facts";
 import { decideDeletion, deletesData, mayLoseData, storedFacts } from "../../../deletion/decision";
 import { CosiError } from "../../../util/errors";
 import { belowStack } from "../../../util/type-token";
+import { involvesExistingDatabase, withExistingDatabase } from "../../deployment/existing-database";
 import { isBundledS3Driver } from "../../driver/capabilities";
 import { modelNamed } from "../../model-registry";
 import { adviceForMove, changedInputs } from "./claim-change";
@@ -50,14 +52,17 @@ export function planReplacement(
   const isReplaced = !acceptsLossOfClaim(ctx, olds, news, replaces);
   const decision = decideDeletion(gatherFacts(ctx, { stored: olds, bucket: olds }, { isReplaced }));
   const isSameName = requestsSameName(ctx, olds, news, replacement);
-  const causes = changedInputs(ctx, olds, replaces);
+  const causes = withExistingDatabase(changedInputs(ctx, olds, replaces), olds, news);
   // An option changes no input, so the new resource can request the same name, and the driver returns the same bucket.
   const mayReturn = replaces[0] === "replaceWith" || (replaces[0] === byOption && news.name === olds.name);
   if (decision.action === "reject") {
     const moveAdvice = adviceForMove(ctx, olds);
     const afterRetain = mayReturn ? "" : adviceAfterRetain(ctx, olds, news);
     const message = dataProtectedMessage(olds, causes, { isSameName, moveAdvice, afterRetain });
-    throw new CosiError("DataProtected", message);
+    throw new CosiError("DataProtected", [
+      message,
+      involvesExistingDatabase(news) ? fromStackConfiguration : "",
+    ]);
   }
   // Even a bucket whose create was never confirmed may exist, and hold data by now.
   const mayExist = olds.nothingMade !== true;

@@ -88,6 +88,7 @@ export async function reportRetained(
 
 function wayBack(ctx: RunContext, outputs: BucketOutputs, id: string, { resumableBy: urn }: Release) {
   if (urn !== undefined) return toResume({ urn, id }, "To use it again when the resource is next created,");
+  if (outputs.__existingRole !== undefined) return "";
   const isOfClass = outputs.objects && modelNamed(outputs.objects.model).advice.isExistingIdOfClass;
   const edit =
     adviceForMove(ctx, outputs) ??

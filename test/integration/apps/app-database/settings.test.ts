@@ -112,11 +112,11 @@ describe("the settings of an AppDatabase, on PostgreSQL", function () {
   });
 
   describe("a database that was made with CREATE DATABASE", () => {
-    const steps = "docs/app-database.md#move-a-database-in";
+    const steps = "docs/existing-database.md";
     const adopting = { existingDeploymentId: "wiki" };
     before(() => query(stack.postgres, "CREATE DATABASE wiki"));
 
-    it("is not adopted or recorded, and the errors link to the steps for a copy", async () => {
+    it("is not adopted or recorded, and the errors link to the steps for existingDatabase", async () => {
       assertCode(await failingUp(adopting), "AdoptionFailed", "wiki", steps);
       assert.doesNotMatch(JSON.stringify(stack.state()), /wiki/);
       assertCode(await failingUp({ databaseName: "wiki" }), "BucketAlreadyExists", steps);

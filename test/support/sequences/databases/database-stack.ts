@@ -20,6 +20,8 @@ export function appDatabase(args: object = {}, name = "orders", options: object 
 export class DatabaseStack {
   /** The Driver's variables. By default, its administrator has only CREATEDB and CREATEROLE. */
   environment: Record<string, string> = {};
+  /** Gives the Driver the input `postgres` with these further settings, in place of a command with {@link environment}. */
+  typedDriver: object | undefined;
   postgres!: Postgres;
   #cluster!: TestCluster;
   #executor!: Executor;
@@ -52,6 +54,10 @@ export class DatabaseStack {
     return stack;
   }
 
+  get cluster(): TestCluster {
+    return this.#cluster;
+  }
+
   /** Starts another stack. The databases stay, so it has another name: a stack stops for the data that it has retained. */
   async reset(): Promise<void> {
     await this.#cluster.clear();
@@ -71,12 +77,13 @@ export class DatabaseStack {
   }
 
   run(program: readonly Declaration[], options: Partial<Invocation> = {}): Promise<Result> {
-    const args = {
-      contract: "deployment.v1alpha1",
-      command: ["deployment-driver-postgres"],
-      environment: this.environment,
-      firstRetryDelayMilliseconds: 1,
-    };
+    const { environment, typedDriver } = this;
+    const { host, port } = this.postgres;
+    const { PGUSER: user, PGPASSWORD: password } = environment;
+    const source = typedDriver
+      ? { postgres: { host, port, user, password, sslMode: "disable", ...typedDriver } }
+      : { contract: "deployment.v1alpha1", command: ["deployment-driver-postgres"], environment };
+    const args = { ...source, firstRetryDelayMilliseconds: 1 };
     return this.#stack.run({
       command: "up",
       program: [{ type: "Driver", name: "postgres", args }, ...program],
