@@ -10,6 +10,10 @@ import type { TokenIssuer } from "../../support/stores/token-issuer";
 import { notificationTarget, startWebhook } from "../../support/stores/webhook";
 import { cephRecords, garageRecords, minioRecords } from "./admin-records";
 import { iamRecords } from "./iam-records";
+import { withoutTags } from "./garage-record";
+
+/** It differs between runs, so no inventory has it. */
+const releaseTimeTag = ',"cosi-released-at":"[^"]+"';
 
 interface User {
   readonly tags: Tag[];
@@ -204,7 +208,7 @@ export class ObjectStore {
       ...Object.keys(buckets).map((name) => `bucket ${name}`),
       ...Object.entries(users).map(
         ([name, { keys, policies }]) =>
-          `user ${name} (keys: ${keys}, policies: ${Object.keys(policies).length})`,
+          `user ${withoutTags(name, [releaseTimeTag])} (keys: ${keys}, policies: ${Object.keys(policies).length})`,
       ),
       ...Object.entries(roles).map(([name, role]) => `role ${name} (buckets: ${bucketsOf(role).join(", ")})`),
     ].sort();

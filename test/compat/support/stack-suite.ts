@@ -11,6 +11,7 @@ import { Checkout } from "./checkout";
 import { engines } from "./engines";
 import { everyStep, extentOf, type Extent } from "./extent";
 import { Fixtures, type StackName } from "./fixtures";
+import { withoutTags } from "./garage-record";
 import { Sandbox, type State } from "./sandbox";
 import { sharedCluster } from "./shared-cluster";
 import { waitingKeys, waitingKeysIn, withOverlapsSince } from "./waiting-keys";
@@ -220,15 +221,4 @@ function flatten(path: string, value: unknown): string[] {
 const releaseTags = {
   ',"cosi-deletion-policy":"Released"': "0.4.0",
   ',"cosi-resource":"[0-9a-f]{32}"': "0.13.0",
-  ',"cosi-released-at":"[^"]+"': "0.13.0",
 };
-
-/** Garage's record is part of a key's name. @param tags Patterns of its members. */
-function withoutTags(entry: string, tags: readonly string[]): string {
-  return entry.replace(/(?<=cosi_record\/)[\w-]+/, (encoded) => {
-    const record = Buffer.from(encoded, "base64url").toString();
-    return Buffer.from(tags.reduce((rest, tag) => rest.replace(new RegExp(tag), ""), record)).toString(
-      "base64url",
-    );
-  });
-}
