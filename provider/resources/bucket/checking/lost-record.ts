@@ -2,7 +2,7 @@
 // a delete and `pulumi-cosi status` use this file.
 import { unrecordedBucketCause } from "../../../contracts/driver-texts";
 import { noOwner, type RecordState } from "../../../contracts/metadata";
-import { knownContract } from "../../../contracts/registry";
+import { contractTerms, knownContract } from "../../../contracts/registry";
 import { confirmationAdvice } from "../../../driver/call/rejections";
 import { storeScope, type StoreScope } from "../../../driver/call/store-scope";
 import type { RunContext } from "../../../run/context";
@@ -10,6 +10,7 @@ import { CosiError, withCode, render, step } from "../../../util/errors";
 import { thisStackOnly } from "../../../util/leave-data";
 import { nameInputOf } from "../../../util/type-token";
 import { isOwned, type BucketOutputs } from "../state";
+import { dataNoun } from "./store-name";
 
 /**
  * The state of the ownership record that the driver found on a bucket that this stack owns. `copy` means that the
@@ -41,10 +42,11 @@ export function recordIn(
  */
 export function describeLostRecord(record: "none" | "other", bucket: BucketOutputs, shown: string): string {
   if (record === "other") {
+    const noun = dataNoun(bucket.driver);
     return (
-      `The ownership record of bucket ${shown} names another owner. Another stack has taken the bucket over, or has ` +
+      `The ownership record of ${noun} ${shown} names another owner. Another stack has taken the ${noun} over, or has ` +
       "created it after this stack's was deleted. Remove the resource and run `pulumi up`. You can then add it with " +
-      "another name, or adopt the bucket if it has your data."
+      `another name, or adopt the ${noun} if it has your data.`
     );
   }
   const problem =
@@ -74,7 +76,11 @@ export function warnOfLostRecord(ctx: RunContext, bucket: BucketOutputs): void {
   const record = recordIn(storeScope.getStore(), bucket);
   if (record !== "none" && record !== "other") return;
   const text = describeLostRecord(record, bucket, bucket.bucketId ?? bucket.name);
-  ctx.log.warn("bucket", bucket.name, withCode(record === "none" ? "RecordMissing" : "OtherOwner", text));
+  ctx.log.warn(
+    contractTerms(bucket.driver).object,
+    bucket.name,
+    withCode(record === "none" ? "RecordMissing" : "OtherOwner", text),
+  );
 }
 
 /** Warns that a bucket has left the state with its data, although its policy is `Delete`. */

@@ -28,6 +28,7 @@ describe("takeOwnershipFrom of an AppDatabase, on PostgreSQL", function () {
     );
     await former.settings();
 
+    assertCode(await former.succeed([], { command: "refresh" }), "OtherOwner", `database ${name}`);
     assertCode(await former.fail([appDatabase({ ...own, connectionLimit: 5 })]), "OtherOwner");
     assertCode(await former.succeed([], destroy), "OtherOwner");
     assert.equal((await queryAs(await next.secret("taken"), "TABLE items")).length, 1);
