@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { listServer } from "../../../drivers/postgres/core/listing";
 import type { Session } from "../../../drivers/postgres/core/session";
+import { existingDatabasesVariable } from "../../../provider/contracts/postgres-server";
 import { query } from "../../support/drivers/postgres-query";
 import { appDatabase, DatabaseStack } from "../../support/sequences/databases/database-stack";
 import { inventoryReport, runInventory } from "../../support/stores/inventory";
@@ -71,6 +72,33 @@ describe("pulumi-cosi inventory, on PostgreSQL", function () {
       [...(filtered.databases ?? []), ...(filtered.logins ?? [])].map(({ name }) => name),
       ["theirs", theirs["PGUSER"]],
     );
+  });
+
+  it("lists the login of an existing database, and leaves that database foreign", async () => {
+    for (const statement of [
+      "CREATE ROLE wiki LOGIN",
+      "CREATE DATABASE wiki OWNER wiki",
+      "GRANT wiki TO limited WITH ADMIN TRUE, INHERIT FALSE, SET FALSE",
+    ])
+      await query(stack.postgres, statement);
+    stack.environment[existingDatabasesVariable] = "wiki:wiki";
+    await stack.succeed([
+      {
+        type: "Deployment",
+        name: "wiki",
+        args: { driver: { $resource: "postgres" }, existingDeploymentId: "wiki" },
+      },
+      {
+        type: "DeploymentAccess",
+        name: "wiki",
+        args: { deployment: { $resource: "wiki" }, parameters: { existingRole: "wiki" } },
+      },
+    ]);
+    const { databases, logins } = await inventoryReport({}, await state());
+    const login = logins?.find(({ database }) => database === "wiki");
+    assert.deepEqual([login?.status, login?.existingRole], ["managed", "wiki"]);
+    const { status, owner, usedBy } = databases?.find(({ name }) => name === "wiki") ?? assert.fail();
+    assert.deepEqual([status, owner, usedBy], ["foreign", undefined, login?.name]);
   });
 
   it("fails for a server that rejects the administrator, and never prints its password", async () => {

@@ -64,7 +64,10 @@ describe("docs/inventory.md", function () {
     assert.deepEqual(await shop.plannedSteps(), []);
     fs.writeFileSync(path.join(shop.folder, "prod.json"), (await shop.state()).text);
     const table = run(["inventory", "--state", "prod.json"]);
-    const owner = /^shop-photos +orphaned +(\w{32}) +created as photos in program\/test$/m.exec(table)?.[1];
+    const owner =
+      /^shop-photos +orphaned +(\w{32}) +created as photos in program\/test; released at \S+$/m.exec(
+        table,
+      )?.[1];
     assert.ok(owner, table);
     const { buckets, accounts } = JSON.parse(
       run(["inventory", "--state", "prod.json", "--json"]),
