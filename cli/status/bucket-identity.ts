@@ -1,5 +1,6 @@
 // Decides whether each bucket of an access is the one that the stack created.
 import { describeLostRecord } from "../../provider/resources/bucket/checking/lost-record";
+import { dataNoun } from "../../provider/resources/bucket/checking/store-name";
 import { isOwned, type BucketOutputs } from "../../provider/resources/bucket/state";
 import { command } from "../../provider/util/quote";
 import type { Observation } from "./observer";
@@ -7,8 +8,8 @@ import type { Check, Finding, Judgement } from "./report";
 import { bucketsOf, typed, type StoredAccess } from "./stored-access";
 
 const lost = {
-  none: { code: "missing-bucket-record", summary: "bucket record missing" },
-  other: { code: "other-owner", summary: "bucket has other owner" },
+  none: { code: "missing-bucket-record", fact: "record missing" },
+  other: { code: "other-owner", fact: "has other owner" },
 } as const;
 
 const accepted = {
@@ -26,8 +27,9 @@ export function judgeIdentity(access: StoredAccess, observed: Observation | unde
     findings: buckets.flatMap(({ shown, own, record }): Finding[] => {
       if (own === undefined || (record !== "none" && record !== "other")) return [];
       const allow = command`--allow ${`${lost[record].code}:${shown}`}`;
-      const message = `${describeLostRecord(record, own, shown)} To accept the bucket as it is, pass ${allow}.`;
-      return [{ ...lost[record], name: shown, message }];
+      const noun = dataNoun(own.driver);
+      const message = `${describeLostRecord(record, own, shown)} To accept the ${noun} as it is, pass ${allow}.`;
+      return [{ code: lost[record].code, summary: `${noun} ${lost[record].fact}`, name: shown, message }];
     }),
     notes: buckets.flatMap(({ shown, record }) =>
       record === "copy" || record === "confirmed"

@@ -27,8 +27,8 @@ export interface StoreProbe {
   bucket(bucketId: string): Promise<Ownership | undefined>;
   /** Returns undefined if the store has no such account. */
   account(bucketId: string, accountId: string): Promise<Ownership | undefined>;
-  /** Shows whether the data is there. Only for a store in which a record can outlive its object. */
-  hasBucket?(bucketId: string): Promise<boolean>;
+  /** As `bucket`, but undefined if the data is gone. Only for a store in which a record can outlive its object. */
+  existingBucket?(bucketId: string): Promise<Ownership | undefined>;
   /** Says where the running call's bucket is, if the store still has it under another name. */
   explainAbsence?(bucketId: string): Promise<string | undefined>;
   hasAccount(bucketId: string, accountId: string): Promise<boolean>;
@@ -192,8 +192,15 @@ export class StoreGuard {
       warnCaller(`${explanation}.`);
       return { presence: "missing" };
     }
-    if (this.store.hasBucket)
-      return { presence: (await this.store.hasBucket(bucketId)) ? "present" : "missing" };
+    if (this.store.existingBucket) {
+      const found = await this.store.existingBucket(bucketId);
+      if (found === undefined) return { presence: "missing" };
+      // Such a record can show that another stack has taken the data, but not that the data is the caller's.
+      return {
+        presence: "present",
+        ...(!guard.allows("bucket", bucketId, found.owner) && { record: "other" }),
+      };
+    }
     const bucket = await this.store.bucket(bucketId);
     if (bucket?.hasRecord === undefined) return { presence: bucket ? "present" : "missing" };
     if (!bucket.hasRecord) return { presence: "present", record: "none" };

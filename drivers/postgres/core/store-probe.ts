@@ -31,7 +31,10 @@ export function storeProbe(
         : undefined,
     explainLostRights: (account, isReplaced) =>
       server.locked([], (session) => explainLostMemberships(session, driver, account, isReplaced)),
-    hasBucket: async (deployment) => (await deploymentOf(deployment)).database !== undefined,
+    existingBucket: async (deployment) => {
+      const { role, database } = await deploymentOf(deployment);
+      return database && { owner: role?.record?.owner };
+    },
     hasAccount: async (_deployment, account) => (await roleOf(account)) !== undefined,
   };
 }

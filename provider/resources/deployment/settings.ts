@@ -21,6 +21,7 @@ import { CosiError, revert, stepsOf } from "../../util/errors";
 import { select } from "../../util/select";
 import { isUnknown } from "../../util/values";
 import { isTransfer } from "../bucket/checking/bucket-guard";
+import { recordIn } from "../bucket/checking/lost-record";
 import { missingBucket } from "../bucket/checking/missing-bucket";
 import { isOwned, type BucketInputs, type BucketOutputs, type CheckedInputs } from "../bucket/state";
 import { withStackOwners } from "../bucket/settings/stack-owners";
@@ -162,9 +163,11 @@ async function driftedKeys(ctx: RunContext, olds: BucketOutputs): Promise<string
   const keys = declared.filter((key) => appliesTo(olds, key));
   // The state may be older than the update that turned it on.
   const checksOwnership = isBundled && isOwned(olds) && !keys.includes("ownsDatabase");
-  const presence = storeScope.getStore()?.presence;
+  const scope = storeScope.getStore();
+  const presence = scope?.presence;
   if (deploymentId === null || presence === "unknown" || presence === "missing") return [];
-  if (keys.length === 0 && !checksOwnership) return [];
+  // Another owner's settings are no drift, and an update could not change them.
+  if ((keys.length === 0 && !checksOwnership) || recordIn(scope, olds) === "other") return [];
   const warn = (text: string) => {
     ctx.log.warn("deployment", name, text);
   };

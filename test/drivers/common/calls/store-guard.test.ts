@@ -33,7 +33,7 @@ function guardOfFake({
         ? Promise.reject(new Error("timeout"))
         : Promise.resolve(nodes.split(" ").filter(Boolean)),
     bucket: () => Promise.resolve({ owner }),
-    hasBucket: () => Promise.resolve(true),
+    existingBucket: () => Promise.resolve({ owner }),
     hasAccount: () => Promise.resolve(false),
     account: () => Promise.resolve(undefined),
   });
@@ -331,10 +331,14 @@ describe("the identity of a store [DATA-011]", () => {
 describe("looking for a resource in its store [DATA-011]", () => {
   const has = (isPresent: boolean) => () => Promise.resolve(isPresent);
   const recordOf = (owner: string) => withBucket({ owner, hasRecord: true });
+  const dataOf = (owner?: string) => ({
+    existingBucket: () => Promise.resolve(owner === undefined ? undefined : { owner }),
+  });
   const buckets: [string, Partial<StoreProbe>, object][] = [
     ["that is gone", {}, { presence: "missing" }],
-    ["whose record has outlived it", { ...recordOf("us"), hasBucket: has(false) }, { presence: "missing" }],
-    ["whose data is there", { hasBucket: has(true) }, { presence: "present" }],
+    ["whose record has outlived it", { ...recordOf("us"), ...dataOf() }, { presence: "missing" }],
+    ["whose data is there", dataOf("us"), { presence: "present" }],
+    ["whose data another owner has taken", dataOf("them"), { presence: "present", record: "other" }],
     ["in a store that may keep no records", withBucket({ owner: undefined }), { presence: "present" }],
     [
       "without its record",

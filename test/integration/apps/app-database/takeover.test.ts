@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { runStatus } from "../../../support/cli/status";
 import { query, queryAs } from "../../../support/drivers/postgres-query";
 import { assertCode } from "../../../support/errors";
 import { appDatabase, DatabaseStack } from "../../../support/sequences/databases/database-stack";
@@ -28,7 +29,10 @@ describe("takeOwnershipFrom of an AppDatabase, on PostgreSQL", function () {
     );
     await former.settings();
 
-    assertCode(await former.succeed([], { command: "refresh" }), "OtherOwner", `database ${name}`);
+    const refreshed = await former.succeed([], { command: "refresh" });
+    assertCode(refreshed, "OtherOwner", `database ${name}`);
+    assert.doesNotMatch(refreshed, /changed on the server/);
+    assert.match((await runStatus(await former.state())).out, /database has other owner/);
     assertCode(await former.fail([appDatabase({ ...own, connectionLimit: 5 })]), "OtherOwner");
     assertCode(await former.succeed([], destroy), "OtherOwner");
     assert.equal((await queryAs(await next.secret("taken"), "TABLE items")).length, 1);
