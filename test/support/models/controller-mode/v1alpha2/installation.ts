@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
-import { loadYaml } from "@kubernetes/client-node";
-import type { KubernetesClient } from "../../../../../provider/kubernetes/client";
+import { load } from "js-yaml";
+import { KubernetesClient } from "../../../../../provider/kubernetes/client";
 import {
   customResourceDefinitionKind,
   type KubernetesKind,
@@ -29,6 +29,8 @@ type Program = "controller" | "sidecar";
 interface Servers {
   readonly client: KubernetesClient;
   readonly kubeconfig: string;
+  /** @default kubeconfig */
+  readonly sidecarKubeconfig?: string;
   readonly driverName: string;
   readonly driverEndpoint: string;
   /** For the logs of upstream's programs. */
@@ -45,33 +47,9 @@ export class Installation implements SidecarRecord {
 
   constructor(private readonly servers: Servers) {}
 
-  /**
-   * Deletes the group's CRDs with all their objects, and installs those of v1alpha2 (OS2-060). An object that still
-   * has a finalizer makes this time out.
-   */
-  async installDefinitions(wanted = upstreamDefinitions() ?? definitions): Promise<void> {
-    const { client, kubeconfig } = this.servers;
-    const installed = async () =>
-      (await client.list(customResourceDefinitionKind)).filter(({ metadata }) =>
-        metadata.name.endsWith(`.${group}`),
-      );
-    for (const { metadata } of await installed()) await client.delete(customResourceDefinitionKind, metadata);
-    await until("the deletion of the CRDs", async () => (await installed()).length === 0);
-    await Promise.all(wanted.map((crd) => client.create(customResourceDefinitionKind, crd)));
-    // The server updates its handlers, its discovery and its OpenAPI document separately.
-    const transport = await openTransport(new Logger(), kubeconfig, undefined);
-    const { apiVersion } = kinds.claim;
-    const about = { verb: "get", kind: kinds.claim, reference: { name: "*" } };
-    const read = (url: string) =>
-      transport.send({ method: "GET", path: url, about }).then(JSON.stringify, () => "");
-    await until("the CRDs of v1alpha2", async () => {
-      const documents = [await read(`/apis/${apiVersion}`), await read(`/openapi/v3/apis/${apiVersion}`)];
-      for (const { kind, plural } of Object.values(kinds)) {
-        if (!documents.every((one) => one.includes(`"${kind}"`))) return false;
-        if ((await read(`/apis/${apiVersion}/${plural}`)) === "") return false;
-      }
-      return true;
-    });
+  /** See {@link installDefinitions}. */
+  installDefinitions(wanted?: readonly KubernetesObject[]): Promise<void> {
+    return installDefinitions(this.servers, wanted);
   }
 
   /** Creates the classes `gold` (Delete), `safe` (Retain) and `keys`. */
@@ -130,7 +108,8 @@ export class Installation implements SidecarRecord {
   }
 
   async #run(program: Program): Promise<{ stop(): unknown }> {
-    const { client, kubeconfig, driverEndpoint, folder } = this.servers;
+    const { driverEndpoint, folder, sidecarKubeconfig } = this.servers;
+    const kubeconfig = (program === "sidecar" ? sidecarKubeconfig : undefined) ?? this.servers.kubeconfig;
     if (upstreamFolder !== undefined) {
       return startProcess({
         name: `cosi-${program}`,
@@ -141,6 +120,7 @@ export class Installation implements SidecarRecord {
         stopSignal: "SIGKILL",
       });
     }
+    const client = await KubernetesClient.open(await openTransport(new Logger(), kubeconfig, undefined));
     const standIn =
       program === "controller"
         ? new StandInController(client, this.#errors)
@@ -150,11 +130,43 @@ export class Installation implements SidecarRecord {
   }
 }
 
+/**
+ * Deletes the group's CRDs with all their objects, and installs those of v1alpha2 (OS2-060). An object that still
+ * has a finalizer makes this time out.
+ */
+export async function installDefinitions(
+  { client, kubeconfig }: Pick<Servers, "client" | "kubeconfig">,
+  wanted = upstreamDefinitions() ?? definitions,
+): Promise<void> {
+  const installed = async () =>
+    (await client.list(customResourceDefinitionKind)).filter(({ metadata }) =>
+      metadata.name.endsWith(`.${group}`),
+    );
+  for (const { metadata } of await installed()) await client.delete(customResourceDefinitionKind, metadata);
+  await until("the deletion of the CRDs", async () => (await installed()).length === 0);
+  await Promise.all(wanted.map((crd) => client.create(customResourceDefinitionKind, crd)));
+  // The server updates its handlers, its discovery and its OpenAPI document separately.
+  const transport = await openTransport(new Logger(), kubeconfig, undefined);
+  const { apiVersion } = kinds.claim;
+  const about = { verb: "get", kind: kinds.claim, reference: { name: "*" } };
+  const read = (url: string) =>
+    transport.send({ method: "GET", path: url, about }).then(JSON.stringify, () => "");
+  await until("the CRDs of v1alpha2", async () => {
+    const documents = [await read(`/apis/${apiVersion}`), await read(`/openapi/v3/apis/${apiVersion}`)];
+    for (const { kind, plural } of Object.values(kinds)) {
+      if (!documents.every((one) => one.includes(`"${kind}"`))) return false;
+      if ((await read(`/apis/${apiVersion}/${plural}`)) === "") return false;
+    }
+    return true;
+  });
+}
+
 const programs = (only?: Program): Program[] => (only ? [only] : ["controller", "sidecar"]);
 
 function upstreamDefinitions(): KubernetesObject[] | undefined {
   if (upstreamFolder === undefined) return undefined;
+  // The loader of @kubernetes/client-node renames the fields of a schema, and the server would drop its rules.
   return fs
     .globSync(path.join(upstreamFolder, "crds", `${group}_*.yaml`))
-    .map((file) => loadYaml<KubernetesObject>(fs.readFileSync(file, "utf8")));
+    .map((file) => load(fs.readFileSync(file, "utf8")) as KubernetesObject);
 }

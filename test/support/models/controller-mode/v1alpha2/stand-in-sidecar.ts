@@ -201,6 +201,8 @@ export class StandInSidecar extends StandInProgram {
 
   /** OS2-027, OS2-030, OS2-031 */
   async #reserve(access: KubernetesObject, secret: { namespace: string; name: string }): Promise<void> {
+    // Upstream reads Secrets through a cache of the whole cluster, and so needs this right.
+    await this.client.once("Secrets", () => this.client.list(secretKind, { limit: 1 }));
     const found = await this.client.get(secretKind, secret);
     if (found !== undefined) {
       if (owns(access, found)) return;
