@@ -1,5 +1,5 @@
 // COSI v0.2.2 binds any Bucket that a claim names in existingBucketName, and deletes it with that claim.
-// Every cluster that teams share needs this policy.
+// Every cluster that teams share needs this policy. In v1alpha2, it keeps a team from binding a Bucket before you do.
 import * as k8s from "@pulumi/kubernetes";
 
 const name = "cosi-existing-buckets";

@@ -1,5 +1,6 @@
 import * as k8s from "@pulumi/kubernetes";
 import * as pulumi from "@pulumi/pulumi";
+import { cosiVersion } from "./cosi-version";
 import { allow, cosiGroup, rule } from "./rbac";
 import { driverName, storeCredentials, storeVariables } from "./store";
 
@@ -16,16 +17,45 @@ const namespace = new k8s.core.v1.Namespace(name, {
 const secret = new k8s.core.v1.Secret(name, { metadata: { namespace }, stringData: storeCredentials });
 
 const account = new k8s.core.v1.ServiceAccount(name, { metadata: { namespace, name: "sidecar" } });
-const rights = [
-  allow("cosi-sidecar", {
-    account,
-    rules: [
+const write = ["update", "patch"];
+/** What the sidecar of each version needs in the whole cluster, and in the namespace of each team. */
+const sidecar = {
+  v1alpha1: {
+    args: [`--driver-addr=unix://${socket}`],
+    inCluster: [
       rule(cosiGroup, ["buckets", "bucketaccesses"], ["list", "watch"]),
       rule(cosiGroup, ["buckets", "bucketclasses", "bucketaccessclasses"], ["get"]),
       rule(cosiGroup, ["buckets", "buckets/status"], ["update"]),
       rule("", ["events"], ["create", "patch"]),
     ],
-  }),
+    inTeam: [
+      rule(cosiGroup, ["bucketclaims"], ["get", "update"]),
+      rule(cosiGroup, ["bucketaccesses"], ["update", "delete"]),
+      rule(cosiGroup, ["bucketclaims/status", "bucketaccesses/status"], ["update"]),
+      rule("", ["secrets"], ["get", "create", "update", "delete"]),
+    ],
+  },
+  v1alpha2: {
+    // It finds the socket at its default path. Nothing probes it, so it opens no port.
+    args: ["--health-probe-bind-address=0"],
+    inCluster: [
+      rule(cosiGroup, ["buckets", "bucketaccesses"], ["get", "list", "watch"]),
+      rule(cosiGroup, ["buckets", "buckets/status"], write),
+      // This sidecar caches every Secret of the cluster, and cannot be limited to namespaces. Without this rule, it
+      // grants no key.
+      rule("", ["secrets"], ["list", "watch"]),
+    ],
+    inTeam: [
+      rule(cosiGroup, ["bucketaccesses", "bucketaccesses/status"], write),
+      // Some clusters require this of whoever makes an access the owner of a Secret.
+      rule(cosiGroup, ["bucketaccesses/finalizers"], ["update"]),
+      rule("", ["secrets"], ["get", "create", ...write, "delete"]),
+    ],
+  },
+}[cosiVersion];
+
+const rights = [
+  allow("cosi-sidecar", { account, rules: sidecar.inCluster }),
   allow("cosi-lease", {
     account,
     namespace,
@@ -33,18 +63,12 @@ const rights = [
   }),
 ];
 
-/** Lets the sidecar serve a team. Never make this Role cluster-wide: the sidecar could then read every Secret. */
+/** Lets the sidecar serve a team. Never make this Role cluster-wide: the sidecar could then change every Secret. */
 export function serveTeam(team: string, teamNamespace: pulumi.Input<string>): pulumi.Resource {
-  const rules = [
-    rule(cosiGroup, ["bucketclaims"], ["get", "update"]),
-    rule(cosiGroup, ["bucketaccesses"], ["update", "delete"]),
-    rule(cosiGroup, ["bucketclaims/status", "bucketaccesses/status"], ["update"]),
-    rule("", ["secrets"], ["get", "create", "update", "delete"]),
-  ];
   // The sidecar needs this Role to revoke the keys of a team that has left. remove-team.sh deletes it afterwards.
   return allow(
     `cosi-sidecar-${team}`,
-    { account, namespace: teamNamespace, rules },
+    { account, namespace: teamNamespace, rules: sidecar.inTeam },
     { retainOnDelete: true },
   );
 }
@@ -54,7 +78,7 @@ const variables = {
   // The driver serves any caller, so it listens only on a socket inside its Pod.
   COSI_ENDPOINT: `unix://${socket}`,
   S3_DRIVER_NAME: driverName,
-  // Keeps the Secret's key valid when the sidecar repeats a grant.
+  // Keeps the Secret's key valid when the sidecar of v1alpha1 repeats a grant.
   S3_DRIVER_SIDECAR: "true",
 };
 const labels = { app: name };
@@ -99,7 +123,7 @@ new k8s.apps.v1.Deployment(
             {
               name: "sidecar",
               image: config.require("sidecarImage"),
-              args: [`--driver-addr=${variables.COSI_ENDPOINT}`],
+              args: sidecar.args,
               env: [{ name: "POD_NAMESPACE", value: namespace }],
               // The user of the driver's image, who owns the socket.
               securityContext: { ...securityContext, runAsUser: 65532 },

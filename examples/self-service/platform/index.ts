@@ -2,13 +2,14 @@
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 import "./bucket-settings";
+import { cosiVersion } from "./cosi-version";
 import { driverName } from "./store";
 import { addTeam, createNamespace, existingNamespace } from "./teams";
 
 const config = new pulumi.Config();
 
 // Every team can use every class.
-const common = { mode: "controller", driverName } as const;
+const common = { mode: "controller", apiVersion: `objectstorage.k8s.io/${cosiVersion}`, driverName } as const;
 const deletionPolicy = config.get("deletionPolicy") ?? "Retain";
 new cosi.objectstorage.BucketClass("standard", { ...common, deletionPolicy });
 new cosi.objectstorage.BucketClass("limited", {

@@ -39,15 +39,21 @@ if [ -n "$objects" ] && ! echo "$sidecar_rights" | grep -q "^rolebinding"; then
     "Then remove it from both, run pulumi up, and run this script again."
 fi
 
+version=$(kubectl get --raw /apis/objectstorage.k8s.io)
+case $version in
+  *v1alpha2*) bucket_field=boundBucketName claim_field=bucketClaimRef ;;
+  *) bucket_field=bucketName claim_field=bucketClaim ;;
+esac
+
 # 1. Retain the data. With the policy Delete, deleting a claim would delete its bucket.
-claimed=$(kubectl get "$claims" -n "$team" -o jsonpath='{.items[*].status.bucketName}')
-bound=$(kubectl get "$buckets" -o jsonpath="{.items[?(@.spec.bucketClaim.namespace=='$team')].metadata.name}")
+claimed=$(kubectl get "$claims" -n "$team" -o jsonpath="{.items[*].status.$bucket_field}")
+bound=$(kubectl get "$buckets" -o jsonpath="{.items[?(@.spec.$claim_field.namespace=='$team')].metadata.name}")
 team_buckets=$(echo "$claimed $bound" | tr ' ' '\n' | sort -u)
 for bucket in $team_buckets; do
   found=$(kubectl get "$buckets" "$bucket" --ignore-not-found -o name)
   [ -n "$found" ] || continue
   kubectl patch "$found" --type=merge -p '{"spec":{"deletionPolicy":"Retain"}}' \
-    -o jsonpath='Retained bucket {.status.bucketID} of claim {.spec.bucketClaim.namespace}/{.spec.bucketClaim.name}{"\n"}'
+    -o jsonpath="Retained bucket {.status.bucketID} of claim {.spec.$claim_field.namespace}/{.spec.$claim_field.name}{'\n'}"
 done
 
 # 2. Revoke the keys. The sidecar can revoke a key only while its claim exists.
@@ -60,6 +66,8 @@ unfinished() {
   fail "The accesses of $team are gone, but some of its claims or Bucket objects are not." \
     "Check that COSI's controller is running, and read: $logs" "Then run this script again."
 }
+# In v1alpha2, accesses that are deleted together can leave this annotation behind, and it blocks the deletion.
+kubectl annotate "$claims" -n "$team" --all objectstorage.k8s.io/has-bucketaccess-references- > /dev/null
 kubectl delete "$claims" -n "$team" --all --timeout="$timeout" || unfinished
 for bucket in $team_buckets; do
   deleted=$(kubectl get "$buckets" "$bucket" --ignore-not-found -o jsonpath='{.metadata.deletionTimestamp}')

@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { delimiter, dirname } from "node:path";
 import { loadAll } from "js-yaml";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { requireCreatable } from "../../../provider/kubernetes/dry-run";
@@ -25,7 +24,6 @@ import { provideTool } from "../../../tools/toolchain/toolchain";
 import { Page } from "../../support/docs/page";
 import { SelfService } from "../../support/examples/self-service";
 import type { StandInController } from "../../support/models/controller-mode/stand-in-controller";
-import { runProgram } from "../../support/packaging/installed-package";
 import { ctx } from "../../support/run";
 import type { Stack } from "../../support/stack";
 import { runInventory } from "../../support/stores/inventory";
@@ -71,15 +69,6 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       async () =>
         fieldAt(await env.client.get(bucketAccessKind, reference), "status", "accessGranted") === true,
     );
-  async function may(account: string, verb: string, group: string, path: string, namespace: string) {
-    const [resource, subresource] = path.split("/");
-    const spec = {
-      user: `system:serviceaccount:${account}`,
-      resourceAttributes: { verb, group, resource, subresource, namespace },
-    };
-    const review = await env.api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", { spec });
-    return fieldAt(review, "status", "allowed");
-  }
 
   before(async function () {
     env = await skipIfUnavailable(this, "garage", SelfService.start());
@@ -194,7 +183,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
     ] as const;
     for (const [expected, account, verb, group, path, namespace] of rows)
       assert.equal(
-        await may(account, verb, group, path, namespace),
+        await env.may(account, verb, group, path, namespace),
         expected,
         `${account} ${verb} ${path} ${namespace}`,
       );
@@ -316,15 +305,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
 
   describe("a team that leaves without destroying its stacks", () => {
     let kubectl: string, scratch: Key, orphan: Key;
-    const shell = (...args: string[]) =>
-      runProgram("sh", args, {
-        cwd: platform.folder,
-        env: {
-          PATH: `${dirname(kubectl)}${delimiter}${process.env["PATH"] ?? ""}`,
-          HOME: env.store.folder,
-          KUBECONFIG: env.api.plane.kubeconfig,
-        },
-      });
+    const shell = (...args: string[]) => env.shell(platform, kubectl, args);
     const removeTeam = (...args: string[]) => shell("remove-team.sh", ...args);
     const inMail = (kind: KubernetesKind) => env.client.list(kind, { namespace: "mail" });
     async function setTeams(...teams: string[]): Promise<void> {
@@ -382,11 +363,11 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       await setTeams("shop");
       assert.deepEqual(
         [
-          await may(team, "create", cosi, "bucketaccesses", "mail"),
-          await may(team, "get", "", "secrets", "mail"),
-          await may(sidecar, "update", cosi, "bucketaccesses", "mail"),
-          await may(sidecar, "delete", "", "secrets", "mail"),
-          await may(sidecar, "get", "", "secrets", "kube-system"),
+          await env.may(team, "create", cosi, "bucketaccesses", "mail"),
+          await env.may(team, "get", "", "secrets", "mail"),
+          await env.may(sidecar, "update", cosi, "bucketaccesses", "mail"),
+          await env.may(sidecar, "delete", "", "secrets", "mail"),
+          await env.may(sidecar, "get", "", "secrets", "kube-system"),
         ],
         [false, false, true, true, false],
       );
@@ -429,7 +410,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
           [],
         );
       assert.deepEqual(await inMail(bucketClaimKind), []);
-      assert.equal(await may(sidecar, "get", "", "secrets", "mail"), false);
+      assert.equal(await env.may(sidecar, "get", "", "secrets", "mail"), false);
 
       await assertWorks(other);
       assert.deepEqual(
@@ -458,7 +439,7 @@ describe("examples/self-service on Garage, with stand-ins for COSI's controller 
       await platform.succeed(["config", "set", "existingNamespaces", '["mail"]']);
       await setTeams("shop", "mail");
       for (const account of [team, sidecar])
-        assert.equal(await may(account, "get", "", "secrets", "mail"), true);
+        assert.equal(await env.may(account, "get", "", "secrets", "mail"), true);
     });
   });
 });

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import * as fs from "node:fs";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { fieldAt, listAt, stringAt } from "../../../provider/kubernetes/fields";
@@ -18,6 +18,7 @@ import type { ManagedProcess } from "../../../tools/local/managed-process";
 import { startLocalStore } from "../../../tools/local/store";
 import type { AdminAccess, LocalStore } from "../../../tools/local/store-access";
 import { StandInController } from "../models/controller-mode/stand-in-controller";
+import { Installation, installDefinitions } from "../models/controller-mode/v1alpha2/installation";
 import { runProgram } from "../packaging/installed-package";
 import { programWithTsNode } from "../programs/program";
 import { customResourceDefinitionsProvider } from "../providers";
@@ -53,14 +54,16 @@ export class SelfService {
     private readonly runsPods: boolean,
   ) {}
 
-  static async start({ runsPods = false } = {}): Promise<SelfService> {
+  static async start({ runsPods = false, version = "v1alpha1" } = {}): Promise<SelfService> {
     const store = await startLocalStore("garage");
     const api = await TokenIssuer.start(runsPods, { workloads: runsPods });
     const kubernetes = { kubeconfig: api.plane.kubeconfig };
-    await customResourceDefinitionsProvider.create({ kubernetes, model: modelName, owner: "cosi" });
+    const client = await ctx.clusters.connect(kubernetes);
+    if (version === "v1alpha2") await installDefinitions({ client, ...kubernetes });
+    else await customResourceDefinitionsProvider.create({ kubernetes, model: modelName, owner: "cosi" });
     // A quota controller that is already running would find the CRDs only after 30 seconds.
     const quotas = await startControllers(store.folder, kubernetes.kubeconfig, ["resourcequota-controller"]);
-    return new SelfService(store, api, await ctx.clusters.connect(kubernetes), quotas, runsPods);
+    return new SelfService(store, api, client, quotas, runsPods);
   }
 
   get garage(): AdminAccess {
@@ -97,8 +100,39 @@ export class SelfService {
     fs.writeFileSync(file, fs.readFileSync(file, "utf8").replace(/^const buckets.*?^};\n/ms, declaration));
   }
 
-  /** No Pod runs here, so the driver is a process with the variables of its container. A second call restarts it. */
+  /** Starts the driver and the stand-in for v1alpha1. A second call restarts both. */
   async startController(): Promise<StandInController> {
+    const driver = await this.#startDriver();
+    const controller = new StandInController(this.client, driver, undefined);
+    this.#stopController = async () => {
+      await controller.setBehavior("stuck");
+      await driver.stop();
+    };
+    await controller.start(this.api.plane.kubeconfig);
+    return controller;
+  }
+
+  /** Starts the driver, the controller of v1alpha2, and its sidecar with the example's ServiceAccount. */
+  async startV1alpha2(): Promise<Installation> {
+    const driver = await this.#startDriver();
+    const installation = new Installation({
+      client: this.client,
+      kubeconfig: this.api.plane.kubeconfig,
+      sidecarKubeconfig: await this.kubeconfigOf("cosi-driver", "sidecar"),
+      driverName: (await driver.client.getInfo()).name,
+      driverEndpoint: driver.endpoint,
+      folder: this.store.folder,
+    });
+    this.#stopController = async () => {
+      await installation.stop();
+      await driver.stop();
+    };
+    await installation.start();
+    return installation;
+  }
+
+  /** No Pod runs here, so the driver is a process with the variables of its container. */
+  async #startDriver() {
     await this.#stopController?.();
     const deployment = await this.client.get(deploymentKind, {
       namespace: "cosi-driver",
@@ -112,14 +146,7 @@ export class SelfService {
       ...Object.fromEntries(variables.filter(([name]) => name !== "COSI_ENDPOINT")),
       ...(await this.secret("cosi-driver", text(listAt(container, "envFrom")[0], "secretRef", "name"))),
     };
-    const driver = await startStoreDriver({ ...this.store, driverVariables });
-    const controller = new StandInController(this.client, driver, undefined);
-    this.#stopController = async () => {
-      await controller.setBehavior("stuck");
-      await driver.stop();
-    };
-    await controller.start(this.api.plane.kubeconfig);
-    return controller;
+    return startStoreDriver({ ...this.store, driverVariables });
   }
 
   /** Runs `pulumi-cosi` in a stack's folder. */
@@ -181,6 +208,31 @@ export class SelfService {
     };
   }
 
+  /** Whether RBAC allows a request. @param account - `<namespace>:<name>` of a ServiceAccount. */
+  async may(account: string, verb: string, group: string, path: string, namespace: string) {
+    const [resource, subresource] = path.split("/");
+    const spec = {
+      user: `system:serviceaccount:${account}`,
+      resourceAttributes: { verb, group, resource, subresource, namespace },
+    };
+    const review = await this.api.send("POST", "/apis/authorization.k8s.io/v1/subjectaccessreviews", {
+      spec,
+    });
+    return fieldAt(review, "status", "allowed");
+  }
+
+  /** Runs `sh` in a stack's folder, as the cluster's administrator. @param kubectl - The path of that program. */
+  shell({ folder }: Stack, kubectl: string, args: readonly string[]) {
+    return runProgram("sh", args, {
+      cwd: folder,
+      env: {
+        PATH: `${dirname(kubectl)}${delimiter}${process.env["PATH"] ?? ""}`,
+        HOME: this.store.folder,
+        KUBECONFIG: this.api.plane.kubeconfig,
+      },
+    });
+  }
+
   /** A stack whose only credential is a token of the team's ServiceAccount. */
   async team(namespace: string, config: Config = {}): Promise<Stack> {
     const stack = await this.#stack(
@@ -192,8 +244,8 @@ export class SelfService {
     return stack;
   }
 
-  async kubeconfigOf(team: string): Promise<string> {
-    const path = `/api/v1/namespaces/${team}/serviceaccounts/deployer/token`;
+  async kubeconfigOf(team: string, account = "deployer"): Promise<string> {
+    const path = `/api/v1/namespaces/${team}/serviceaccounts/${account}/token`;
     const { status } = (await this.api.send("POST", path, { spec: {} })) as { status: { token: string } };
     const config = JSON.parse(fs.readFileSync(this.api.plane.kubeconfig, "utf8")) as { users: object[] };
     const users = config.users.map((entry) => ({ ...entry, user: { token: status.token } }));
