@@ -3,7 +3,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { decoded, secretFormat } from "../../../provider/kubernetes/data-object-format";
 import { fieldAt, stringAt } from "../../../provider/kubernetes/fields";
-import { deploymentKind, podKind, secretKind } from "../../../provider/kubernetes/object";
+import {
+  deploymentKind,
+  podKind,
+  secretKind,
+  type KubernetesKind,
+} from "../../../provider/kubernetes/object";
 import { replicaSetKind } from "../../../provider/kubernetes/workloads";
 
 export interface FakeDeploymentOptions {
@@ -128,19 +133,24 @@ export class FakeDeployment {
     const set = this.#replicaSet(generation);
     const index = this.#pods.filter((pod) => pod.generation === generation).length;
     const name = index === 0 ? set.name : `${set.name}-${index}`;
-    const ownedBy = (kind: string, of: string) => [{ apiVersion: "apps/v1", kind, name: of, uid: of }];
+    // A garbage collector deletes an object whose owner has another UID.
+    const ownedBy = async (kind: KubernetesKind, of: string) => {
+      const uid = (await client.get(kind, { namespace, name: of }))?.metadata.uid ?? of;
+      return [{ apiVersion: kind.apiVersion, kind: kind.kind, name: of, uid }];
+    };
     if (index === 0) {
       await client.create(replicaSetKind, {
-        metadata: { ...set, ownerReferences: ownedBy("Deployment", owner) },
+        metadata: { ...set, ownerReferences: await ownedBy(deploymentKind, owner) },
         spec: { selector: spec.selector, template: spec.template },
       });
     }
+    const ownerReferences = await ownedBy(replicaSetKind, set.name);
     const live = await client.get(secretKind, { namespace, name: secret });
     this.variables = live === undefined ? {} : decoded(secretFormat, live);
     const { metadata } = spec.template;
     const labels = { ...metadata.labels, "pod-template-hash": String(generation) };
     const pod = await client.create(podKind, {
-      metadata: { ...metadata, namespace, name, labels, ownerReferences: ownedBy("ReplicaSet", set.name) },
+      metadata: { ...metadata, namespace, name, labels, ownerReferences },
       spec: spec.template.spec,
     });
     const state = { running: { startedAt: stringAt(pod.metadata, "creationTimestamp") } };

@@ -24,7 +24,7 @@ export interface Entry extends Goal {
 export type ProviderOf = (properties: Properties) => Pick<Lifecycle, "check" | "diff" | "delete"> & {
   create(inputs: Properties): Promise<{ id: string; outputs: Properties }>;
   update(id: string, olds: Properties, news: Properties): Promise<Properties>;
-  read(id: string, olds: Properties): Promise<Pick<Entry, "inputs" | "outputs"> | undefined>;
+  read(id: string, olds: Properties): Promise<Pick<Entry, "id" | "inputs" | "outputs"> | undefined>;
 };
 
 type Step = () => Promise<void>;
@@ -74,7 +74,7 @@ export class Deployment {
       this.call = { entry: old, step: "refresh" };
       if (read !== undefined) await provider.diff(read.outputs, old.inputs, old.id);
       const inputs = read !== undefined && Object.keys(read.inputs).length > 0 ? read.inputs : old.inputs;
-      this.#change(old, read && { inputs, outputs: read.outputs, hasInitErrors: false });
+      this.#change(old, read && { id: read.id, inputs, outputs: read.outputs, hasInitErrors: false });
     }
   }
 

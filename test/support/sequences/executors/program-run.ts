@@ -1,6 +1,7 @@
 import { createRequire } from "node:module";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
+import { Callback } from "@pulumi/pulumi/proto/callback_pb";
 import {
   ReadResourceResponse,
   RegisterResourceResponse,
@@ -14,8 +15,9 @@ import type { Declaration, Invocation } from "./executor";
 const load = createRequire(__filename);
 const declare = load("./declare.cjs") as (declarations: readonly Declaration[]) => void;
 // The SDK omits these functions from its type declarations.
-const { withLocalStorage } = load("@pulumi/pulumi/runtime/state") as {
+const { withLocalStorage, getStore } = load("@pulumi/pulumi/runtime/state") as {
   withLocalStorage: <T>(action: () => T) => T;
+  getStore: () => object;
 };
 const { waitForRPCs } = load("@pulumi/pulumi/runtime/settings") as { waitForRPCs: () => Promise<void> };
 
@@ -57,6 +59,7 @@ export class ProgramRun {
   readonly #registrations: Registration[] = [];
   /** The former URNs of the resources that an alias has renamed in this run. */
   readonly renamed = new Map<string, string>();
+  readonly #transforms: pulumi.ResourceTransform[] = [];
   #end: { readonly error?: unknown } | undefined;
 
   constructor(
@@ -104,6 +107,12 @@ export class ProgramRun {
     if (resumeData !== undefined) pulumi.runtime.setConfig("cosi:resumeData", JSON.stringify(resumeData));
     if (startEmpty !== undefined) pulumi.runtime.setConfig("cosi:startEmpty", startEmpty);
 
+    const registerTransform = (transform: pulumi.ResourceTransform) =>
+      new Callback().setToken(String(this.#transforms.push(transform) - 1));
+    Object.assign(getStore(), {
+      supportsTransforms: true,
+      callbacks: { registerTransform, awaitStackRegistrations: () => undefined, shutdown: () => undefined },
+    });
     Object.assign(pulumi.runtime.getMonitor() as object, {
       registerResource: this.#register,
       readResource: this.#read,
@@ -122,13 +131,27 @@ export class ProgramRun {
     request: RegisterResourceRequest,
     done: (error: null, response: RegisterResourceResponse) => void,
   ): void => {
-    const goal = goalOf(this.stack, request, this.#aliasesOf(request));
+    const goal = this.#transformed(request, goalOf(this.stack, request, this.#aliasesOf(request)));
     const respond = (id: string, outputs?: Properties): void => {
       const response = new RegisterResourceResponse().setUrn(goal.urn).setId(id).setObject(structOf(outputs));
       done(null, response.setUnknown(outputs === undefined));
     };
     this.#registrations.push({ goal, respond });
   };
+
+  /** Of all that a resource's transforms return, only `deleteBeforeReplace` is simulated. */
+  #transformed(request: RegisterResourceRequest, goal: Goal): Goal {
+    let { deleteBeforeReplace } = goal;
+    for (const callback of request.getTransformsList()) {
+      const opts = { deleteBeforeReplace: deleteBeforeReplace ?? false } as pulumi.CustomResourceOptions;
+      const args = { custom: goal.isCustom, type: goal.type, name: request.getName(), props: {}, opts };
+      const result = this.#transforms[Number(callback.getToken())]?.(args);
+      if (result instanceof Promise)
+        throw new Error("The simulated engine supports no asynchronous transform.");
+      if (result) ({ deleteBeforeReplace } = result.opts as pulumi.CustomResourceOptions);
+    }
+    return { ...goal, deleteBeforeReplace };
+  }
 
   /** The resource's own aliases, and the one that it inherits if this run has renamed its parent. */
   #aliasesOf(request: RegisterResourceRequest): string[] {

@@ -247,7 +247,7 @@ function providers(ctx: context.RunContext): ProviderOf {
       async read(id, olds) {
         const read = await provider.read(id, wire(olds));
         return read.id
-          ? { outputs: stored(read.props), inputs: read.inputs ? stored(read.inputs) : {} }
+          ? { id: read.id, outputs: stored(read.props), inputs: read.inputs ? stored(read.inputs) : {} }
           : undefined;
       },
     };
