@@ -14,6 +14,7 @@ import { holdersOf, keysOf } from "./keys";
 import { Observer, type Observation } from "./observer";
 import { reachOf } from "./others";
 import { notesOfPods } from "./outdated-pods";
+import { notesOfMove } from "./moved-access";
 import { notesOfUse } from "./notes";
 import { judgePublicAccess } from "./public-access";
 import { judgeQuotas, quotasOf, uncheckedQuotas } from "./quotas";
@@ -126,6 +127,7 @@ function accessStatus(
             ...judged.flatMap(({ notes }) => notes),
             ...notesOfUse(access, observed),
             ...notesOfPods(access, observed),
+            ...notesOfMove(access),
           ],
     unchecked: uncheckedOf(access, observed).map((one) => ({
       ...one,

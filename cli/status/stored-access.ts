@@ -159,8 +159,8 @@ function hasKey({ type, outputs }: Entry): boolean {
 
 /** The same for a bucket and its accesses. */
 export function bucketKeyOf({ outputs }: Pick<Entry, "outputs">): string {
-  const { claimUid, uid, bucketId } = outputs;
-  return JSON.stringify(claimUid ?? uid ?? [hiddenOrValue(outputs, "driver.seed"), bucketId]);
+  const { __movedTo: movedTo, claimUid, uid, bucketId } = outputs;
+  return JSON.stringify(movedTo ?? claimUid ?? uid ?? [hiddenOrValue(outputs, "driver.seed"), bucketId]);
 }
 
 function secretOf(access: Entry, siblings: readonly Entry[]): StoredSecret | undefined {

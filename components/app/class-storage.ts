@@ -13,6 +13,7 @@ import { controlledInputs } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor, sameNames } from "../kubernetes/ignored-changes";
 import type { Installations } from "../kubernetes/installation";
+import { rotatableAfterMove } from "../kubernetes/moved-access";
 import { replaceableKey } from "../kubernetes/replaceable";
 import { objectNameInput, ProblemError, validateInput } from "../kubernetes/validation";
 import { installations as objectbucket } from "../objectbucket/installation";
@@ -74,7 +75,7 @@ export function bucketClassStorage(scope: AppScope, args: AppBucketArgs): Storag
       {
         parent: workload.component,
         ...ignoreChangesFor(workload, sameNames("rotation")),
-        transformations: [replaceableKey],
+        transformations: [replaceableKey, rotatableAfterMove(claim)],
       },
     );
     const name = givenBucketName(workload, access) ?? givenName ?? recordedBucketName(granted, bucketName);

@@ -18,6 +18,7 @@ import {
 } from "../kubernetes/controller-mode";
 import type { ObjectScope } from "../kubernetes/custom-resource";
 import { ignoreChangesFor } from "../kubernetes/ignored-changes";
+import { rotatableAfterMove } from "../kubernetes/moved-access";
 import { direct } from "../kubernetes/public-outputs";
 import { replaceableKey } from "../kubernetes/replaceable";
 import { objectNameInput, ProblemError, validateInput, validateNow } from "../kubernetes/validation";
@@ -154,7 +155,10 @@ export function controlledAccess(
     },
     {
       ...controlledOptions(scope, NameGuard.__pulumiType, bucketAccessClass),
-      transformations: [replaceableKey],
+      transformations: [
+        replaceableKey,
+        ...(workloadSecretName === undefined ? [] : [rotatableAfterMove(claim)]),
+      ],
     },
   );
   const { credentials, authenticationType } = access;

@@ -37,7 +37,7 @@ export function accountOf(
     name,
     rotation: access.rotation,
     times: keyTimesOf(access),
-    buckets: [claimUid ?? ""],
+    buckets: [access.__movedTo ?? claimUid ?? ""],
     component: access.resource,
     // Before the first rotation, Pods may use the controller's own Secret.
     secrets: [

@@ -1,4 +1,3 @@
-import { readExpiry } from "../../contracts/credentials/reader";
 import { decoded, secretFormat } from "../../kubernetes/data-object-format";
 import { fieldAt, stringAt } from "../../kubernetes/fields";
 import { hasFinalizer, secretKind, type KubernetesObject } from "../../kubernetes/object";
@@ -10,14 +9,14 @@ import {
 } from "../../models/objectstorage-v1alpha1/kinds";
 import type { RunContext } from "../../run/context";
 import { processContext } from "../../run/process-context";
-import { CosiError } from "../../util/errors";
 import { getClaim, requireGrantable } from "./access-checks";
+import { parseBucketInfo } from "./bucket-info";
 import { overwrittenStatus } from "./claim-diagnosis";
 import { ClaimRepair, isBucketReady } from "./claim-repair";
 import { ifAllowed, type ControlledKind, type Observation } from "./kind";
 import { releaseCommand } from "./kubectl";
 import { controlledProvider } from "./lifecycle";
-import type { Provisioned } from "./state";
+import { withMovedAccesses } from "./move/kinds";
 import { accessModel } from "./v1alpha2/bucket-access";
 
 const secretName = (access: KubernetesObject) => stringAt(access, "spec", "credentialsSecretName") ?? "";
@@ -140,36 +139,8 @@ export const model: ControlledKind = {
   },
 };
 
-/** OS1-084. The sidecar writes `protocols: [""]` for an access without a protocol, so the credentials decide. */
-export function parseBucketInfo(secret: string, json = ""): Provisioned {
-  let spec: unknown;
-  try {
-    spec = fieldAt(JSON.parse(json), "spec");
-  } catch {
-    // The parser's message can quote credentials, so it is replaced by the error below.
-  }
-  const authenticationType = stringAt(spec, "authenticationType")?.toUpperCase() === "IAM" ? "IAM" : "Key";
-  const credentials = {
-    protocol: (fieldAt(spec, "secretAzure") ?? null) === null ? "S3" : "Azure",
-    accessKeyId: stringAt(spec, "secretS3", "accessKeyID"),
-    accessSecretKey: stringAt(spec, "secretS3", "accessSecretKey"),
-    endpoint: stringAt(spec, "secretS3", "endpoint"),
-    region: stringAt(spec, "secretS3", "region"),
-    accessToken: stringAt(spec, "secretAzure", "accessToken"),
-    expiry: readExpiry(stringAt(spec, "secretAzure", "expiryTimeStamp") ?? ""),
-  } as const;
-  const hasKey = credentials.accessKeyId !== null && credentials.accessSecretKey !== null;
-  if (authenticationType === "Key" && !hasKey && credentials.accessToken === null) {
-    throw new CosiError(
-      "UnusableCredentials",
-      `Secret ${secret} has no BucketInfo with S3 or Azure credentials. Check the driver and its sidecar, then replace the access.`,
-    );
-  }
-  return { authenticationType, credentials, endpoint: credentials.endpoint };
-}
-
 export function createProvider(ctx: RunContext) {
-  return controlledProvider(ctx, [model, accessModel]);
+  return controlledProvider(ctx, [model, withMovedAccesses(accessModel)]);
 }
 
 export const provider = createProvider(processContext);

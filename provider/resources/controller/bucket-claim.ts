@@ -27,6 +27,7 @@ import {
 import { bucketRules, requireNoAccesses, requireRetained } from "./claim-rules";
 import type { ControlledKind, Observation, Operation } from "./kind";
 import { controlledProvider } from "./lifecycle";
+import { withMovedClaims } from "./move/kinds";
 import { remainingObjects, requireClaimNotTerminating } from "./pending-deletion";
 import type { ControlledOutputs, Provisioned } from "./state";
 import { requireBucketOutlivesClaim } from "./static-bucket";
@@ -158,7 +159,7 @@ const model: ControlledKind = {
 };
 
 export function createProvider(ctx: RunContext) {
-  return controlledProvider(ctx, [model, claimModel]);
+  return controlledProvider(ctx, [model, withMovedClaims(claimModel)]);
 }
 
 export const provider = createProvider(processContext);

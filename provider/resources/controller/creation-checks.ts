@@ -11,6 +11,7 @@ import { describe, pathOf, type KubernetesKind, type KubernetesObject } from "..
 import { usageOfData } from "../../kubernetes/object-users";
 import { belongsToOtherStack, resourceAnnotation, stackIdOf } from "../../kubernetes/ownership";
 import { waitForObject } from "../../kubernetes/wait";
+import { movedFrom } from "../../models/objectstorage-v1alpha2/moved";
 import { CosiError } from "../../util/errors";
 import { canonical } from "../../util/values";
 import { desiredObject } from "./desired-object";
@@ -49,7 +50,9 @@ export async function findReusable(
     );
   }
   const [liveSpec, wanted] = [found, desired].map((object) => model.ownSpec?.(object) ?? object["spec"]);
-  for (const key of Object.keys(inputs.spec).filter((field) => field !== "additionalConfig")) {
+  // A moved claim names its Bucket in place of its class.
+  const ignored = ["additionalConfig", ...(movedFrom(found) === undefined ? [] : ["bucketClassName"])];
+  for (const key of Object.keys(inputs.spec).filter((field) => !ignored.includes(field))) {
     const live = canonical(fieldAt(liveSpec, key));
     // Protocols are spelled in either case.
     if (live.toLowerCase() === canonical(fieldAt(wanted, key)).toLowerCase()) continue;

@@ -55,6 +55,10 @@ import {
 import { remainsOf } from "./abandoned";
 import { accountOf } from "./account";
 import { handoverRejected, isHandedOver } from "./handover";
+import { rejectIfMoved } from "./move/counterpart";
+import { deleteOldSecrets } from "./move/old-secrets";
+import { readAcrossMove } from "./move/refresh";
+import { requireNewKeyFirst } from "./move/rotation";
 import { Observer } from "./observe";
 import {
   check,
@@ -124,22 +128,30 @@ export function controlledProvider(
         await requireRights(news, history);
         const outs = await notingLogin(notesIn(olds)?.replacedLogin, () =>
           lifecycleOf(olds).update(id, olds, news),
-        );
+        ).catch(async (error: unknown) => {
+          await rejectIfMoved(ctx, olds, error);
+          throw error;
+        });
+        await deleteOldSecrets(ctx, olds);
         return announceWrittenKey(recordOf(ctx, model, news, history), news, { outs });
       }),
-    read(id, stored) {
-      const state = requireRecorded(model.kind.kind, id, stored);
-      return lifecycleOf(state).read(id, state);
-    },
+    read: (id, stored) =>
+      readAcrossMove(ctx, id, requireRecorded(model.kind.kind, id, stored), {
+        read: (uid, state) => lifecycleOf(state).read(uid, state),
+        keep: (uid, state) => refreshed(uid, withSecrets(state), [...inputKeys, "__replaces"]),
+      }),
     async delete(id, state, step) {
       const record = recordOf(ctx, model, state, step.history);
       await deletingEntry(ctx, { entry: accountOf(ctx, state), step, record }, async () => {
+        requireNewKeyFirst(state, step);
         await requireRights(state, step.history);
         await lifecycleOf(state)
           .delete(state, step)
-          .catch((error: unknown) => {
+          .catch(async (error: unknown) => {
+            await rejectIfMoved(ctx, state, error);
             abandonObjects(ctx, id, error, () => remainsOf(ctx, modelOf(models, state), state));
           });
+        await deleteOldSecrets(ctx, state);
       });
     },
   });

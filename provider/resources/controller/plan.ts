@@ -29,6 +29,7 @@ import { planRotation, rotationProblem } from "../bucket-access/planning/rotatio
 import { warnOfEditedClass } from "./class-drift";
 import { requireCreatableSuccessor } from "./creation-checks";
 import { bucketOf, type ControlledKind, type MoveAdvice, type Replacement } from "./kind";
+import { followsMove, rotatesAfterMove } from "./move/rotation";
 import { Observer } from "./observe";
 import { declareClaimSecret } from "../claim-key";
 import { accountOf, workloadSecretOf } from "./account";
@@ -168,13 +169,18 @@ export async function diff(
     ...identityChanges<ControlledInputs>(olds, news, ["namespace", "name"]),
     ...specChanges(olds, news),
   ];
-  if (olds.claimUid !== news.claimUid && (!olds.adopted || isUnknown(news.claimUid)))
+  if (
+    olds.claimUid !== news.claimUid &&
+    !followsMove(olds, news) &&
+    (!olds.adopted || isUnknown(news.claimUid))
+  )
     changed.push("claimUid");
   if (olds.lost && !olds.adopted && news.protectData === false) changed.push("uid");
-  const rotates = changed.length === 0 && isRotationDue(olds, news);
+  const isDue = changed.length === 0 && isRotationDue(olds, news);
+  const rotates = isDue || (changed.length === 0 && rotatesAfterMove(olds, news));
   if (rotates) changed.push("rotation");
   const account = accountOf(ctx, olds);
-  if (rotates)
+  if (isDue)
     announceDueChange(
       ctx,
       account.label,

@@ -45,6 +45,7 @@ export class ControlledBucketClaim extends ControlledResource {
   declare readonly bucketName: pulumi.Output<string>;
   declare readonly bucketId: pulumi.Output<string>;
   declare readonly storeBucketName: pulumi.Output<string | undefined>;
+  declare readonly __isMoving: pulumi.Output<true | undefined>;
   /** For the claim's accesses, which repair it too. */
   readonly repairStatusInput: unknown;
 
@@ -52,7 +53,7 @@ export class ControlledBucketClaim extends ControlledResource {
     super(
       "BucketClaim",
       "resources/controller/bucket-claim",
-      ["bucketName", "bucketId", "storeBucketName"],
+      ["bucketName", "bucketId", "storeBucketName", "__isMoving"],
       name,
       args,
       opts,

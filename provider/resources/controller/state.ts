@@ -81,6 +81,10 @@ export interface Provisioned {
   authenticationType?: "Key" | "IAM";
   endpoint?: string | null;
   checksum?: string;
+  /** Marks an access whose key is from before the cluster's move to v1alpha2, with the UID that its claim has now. */
+  __movedTo?: string;
+  /** Marks a moved claim, until a refresh finds none of its accesses from before the move. */
+  __isMoving?: true;
 }
 
 /** A waiting key in controller mode: an earlier generation of the access. */

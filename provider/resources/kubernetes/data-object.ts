@@ -29,6 +29,7 @@ import type { RunContext } from "../../run/context";
 import { containsUnknown, isRecord, sameValue } from "../../util/values";
 import type { DeepInput } from "../../pulumi/resource";
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
+import { hasCosiClaim, isReleasedForMove, ownerIsGone } from "./released-secret";
 
 /** The arguments that Secret and ConfigMap share. */
 export interface DataObjectArgs {
@@ -163,15 +164,20 @@ export function dataObjectProvider<
     },
 
     async update(_id: string, olds: Outputs, news: Inputs): Promise<pulumi.dynamic.UpdateResult<Outputs>> {
+      const client = await ctx.clusters.connect(news.kubernetes ?? {});
+      const isReleased =
+        hasCosiClaim(olds) && (await isReleasedForMove(client, await client.get(format.kind, olds), olds));
+      if (isReleased && !isRecreated(olds.owner, news.owner)) throw ownerIsGone(olds);
       if (isRecreated(olds.owner, news.owner) || (olds.drift ?? []).length > 0) {
         kind.remember?.(olds.data);
-        const client = await ctx.clusters.connect(news.kubernetes ?? {});
         await relinkOwner(
           client,
           format.kind,
           news,
           await servedOwner(client, news),
-          (found) => !isOwnedByUid(found, news.owner.uid) && isRecorded(found, olds),
+          (found) =>
+            !isOwnedByUid(found, news.owner.uid) &&
+            (isRecorded(found, olds) || (isReleased && found.metadata.uid === olds.uid)),
         );
       }
       return { outs: await write(news, olds) };
@@ -182,7 +188,8 @@ export function dataObjectProvider<
       const client = await ctx.clusters.connect(props.kubernetes ?? {});
       const found = await client.get(format.kind, props);
       if (found === undefined) return {};
-      if (!isRecorded(found, props)) {
+      const isReleased = await isReleasedForMove(client, found, props);
+      if (!isReleased && !isRecorded(found, props)) {
         const text = "no longer belongs to this stack. The next update will fail without changing it.";
         ctx.log.warn(name, pathOf(props), text);
         return {};
@@ -196,7 +203,9 @@ export function dataObjectProvider<
           "is being deleted; `pulumi up` writes it again with the same content",
         );
       }
-      const drift = [...driftOf(format, found, props), ...(kind.driftOf?.(found) ?? []), ...ofOwner];
+      // A moved claim's new UID causes the update that restores the owner.
+      const expected = isReleased ? { ...props, owner: undefined } : props;
+      const drift = [...driftOf(format, found, expected), ...(kind.driftOf?.(found) ?? []), ...ofOwner];
       const uid = isOwnedByUid(found, props.owner.uid) ? (found.metadata.uid ?? null) : props.uid;
       return refreshed(
         id,
@@ -213,7 +222,7 @@ export function dataObjectProvider<
       await kind.hooks?.(props)?.writeStatus?.("deleting");
       const found = await client.get(format.kind, props);
       if (found === undefined) return;
-      if (!isRecorded(found, props)) {
+      if (!isRecorded(found, props) && !(await isReleasedForMove(client, found, props))) {
         // A copy from a backup keeps the finalizer, which would block the deletion of its namespace.
         const finalizer = props.finalizer ?? "";
         const isAbandoned =

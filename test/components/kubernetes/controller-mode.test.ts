@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import * as cosi from "../../../index";
 import { stringAt } from "../../../provider/kubernetes/fields";
-import { createProvider, parseBucketInfo } from "../../../provider/resources/controller/bucket-access";
+import { createProvider } from "../../../provider/resources/controller/bucket-access";
+import { parseBucketInfo } from "../../../provider/resources/controller/bucket-info";
 import { createProvider as guardProvider } from "../../../provider/resources/kubernetes/name-guard";
 import { RunContext } from "../../../provider/run/context";
 import { assertCode, errorWith } from "../../support/errors";
