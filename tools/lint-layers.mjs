@@ -33,6 +33,7 @@ const consumers = {
     "driver",
     "models/objectbucket",
     "models/objectstorage-v1alpha1/kinds",
+    "models/objectstorage-v1alpha2",
   ),
   // Reads a store as the bundled driver does, validates the settings that it generates, and reads a cluster's claims.
   "cli/inventory": [

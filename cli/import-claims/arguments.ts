@@ -27,10 +27,13 @@ export interface ImportArguments {
   /** `undefined` in controller mode. */
   readonly driver: ImportedDriver | undefined;
   readonly folder: string;
+  /** `--to v1alpha2`: write the objects of an upgraded cluster instead of a program. */
+  readonly isMove: boolean;
 }
 
 const flags = {
-  mode: { type: "string", default: "direct" },
+  to: { type: "string" },
+  mode: { type: "string" },
   endpoint: { type: "string" },
   "driver-name": { type: "string" },
   out: { type: "string" },
@@ -53,15 +56,25 @@ export function readImportArguments(args: readonly string[]): ImportArguments | 
   }
   const { out = "" } = values;
   if (out === "") throw new UsageError("--out is required, for example --out claims.");
+  const isMove = values.to !== undefined;
+  if (isMove) requireMoveFlags(values);
   return {
     help: false,
+    isMove,
     file: file === "-" ? undefined : file,
     objectBuckets: values["object-buckets"],
     storageClasses: values["storage-classes"],
     classes: values.class ?? [],
-    driver: parseDriver(values.mode, values.endpoint, values["driver-name"]),
+    driver: isMove ? undefined : parseDriver(values.mode ?? "direct", values.endpoint, values["driver-name"]),
     folder: out,
   };
+}
+
+/** The upgrade deletes every claim, so a move selects none. */
+function requireMoveFlags({ to, ...others }: { readonly to?: string }): void {
+  if (to !== "v1alpha2") throw new UsageError(`--to is ${JSON.stringify(to)}. Use v1alpha2.`);
+  const other = Object.keys(others).find((flag) => flag !== "out" && flag !== "help");
+  if (other !== undefined) throw new UsageError(`--${other} cannot be used with --to.`);
 }
 
 function parseDriver(

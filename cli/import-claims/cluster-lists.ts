@@ -1,5 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { bucketAccessKind, bucketClaimKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
+import {
+  bucketAccessClassKind,
+  bucketAccessKind,
+  bucketClaimKind,
+  bucketClassKind,
+  bucketKind,
+} from "../../provider/models/objectstorage-v1alpha1/kinds";
+import * as v1alpha2 from "../../provider/models/objectstorage-v1alpha2/kinds";
 import { isRecord } from "../../provider/util/values";
 import { pathOf, type KubernetesKind, type KubernetesObject } from "../../provider/kubernetes/object";
 import {
@@ -20,6 +27,11 @@ export interface ClusterLists {
   readonly claims: readonly KubernetesObject[];
   readonly bucketClaims: readonly KubernetesObject[];
   readonly bucketAccesses: readonly KubernetesObject[];
+  readonly buckets: readonly KubernetesObject[];
+  readonly bucketClasses: readonly KubernetesObject[];
+  readonly bucketAccessClasses: readonly KubernetesObject[];
+  /** The input has COSI objects of v1alpha2. The lists above have only those of v1alpha1. */
+  readonly hasV1alpha2: boolean;
   /** `undefined` if the kind was not listed. */
   readonly objectBuckets: readonly KubernetesObject[] | undefined;
   /** `undefined` if the kind was not listed. */
@@ -33,7 +45,8 @@ export function readLists(
   storageClasses: ListText | undefined,
 ): ClusterLists {
   const texts = [claims, objectBuckets, storageClasses].filter((text) => text !== undefined);
-  const objects = deduplicate(texts.flatMap(objectsIn));
+  const all = texts.flatMap(objectsIn);
+  const objects = deduplicate(all);
   const listed = (kind: KubernetesKind, isListed: boolean): readonly KubernetesObject[] | undefined => {
     const found = objects.filter((object) => isOfKind(object, kind));
     return found.length > 0 || isListed ? found : undefined;
@@ -42,12 +55,25 @@ export function readLists(
     claims: listed(objectBucketClaimKind, true) ?? [],
     bucketClaims: listed(bucketClaimKind, true) ?? [],
     bucketAccesses: listed(bucketAccessKind, true) ?? [],
+    buckets: listed(bucketKind, true) ?? [],
+    bucketClasses: listed(bucketClassKind, true) ?? [],
+    bucketAccessClasses: listed(bucketAccessClassKind, true) ?? [],
+    hasV1alpha2: all.some(({ apiVersion }) => apiVersion === v1alpha2.apiVersion),
     objectBuckets: listed(objectBucketKind, objectBuckets !== undefined),
     storageClasses: listed(storageClassKind, storageClasses !== undefined),
   };
 }
 
-const kinds = [objectBucketClaimKind, objectBucketKind, storageClassKind, bucketClaimKind, bucketAccessKind];
+const kinds = [
+  objectBucketClaimKind,
+  objectBucketKind,
+  storageClassKind,
+  bucketClaimKind,
+  bucketAccessKind,
+  bucketKind,
+  bucketClassKind,
+  bucketAccessClassKind,
+];
 
 /**
  * Removes duplicates.

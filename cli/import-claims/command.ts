@@ -1,3 +1,4 @@
+import { moveSteps } from "../../provider/models/objectstorage-v1alpha2/moved";
 import type { Command, Terminal } from "../command";
 import { exitCodes } from "../exit-codes";
 import { InputError, limitsText, maxListMiB, readFileText } from "../input";
@@ -9,6 +10,8 @@ import { selectClaims } from "./claims";
 import { readLists, type ClusterLists, type ListText } from "./cluster-lists";
 import { selectCosiClaims } from "./cosi-claims";
 import { listing } from "./list-text";
+import { runMove } from "./move/command";
+import { moveListing } from "./move/scripts";
 import { writeProject } from "./project";
 
 const help = `pulumi-cosi import-claims: generate a Pulumi program that adopts existing claims
@@ -29,6 +32,9 @@ Secrets. Adopted buckets are never deleted, and their keys are never revoked.
   --class <name>             Only import claims of this class (repeatable)
   --object-buckets <file>    Output of kubectl get ob -o json, to check each claim's ObjectBucket
   --storage-classes <file>   Output of kubectl get sc -o json, to check that all claims use one store
+  --to v1alpha2              Write no program, but the objects and scripts that move a cluster to COSI v1alpha2
+                             (${moveSteps}). It takes only --out, and this input:
+                             ${moveListing}
   -h, --help
 
 One input can hold all kinds: kubectl get obc,ob,sc -A -o json. YAML with one or more documents also works.
@@ -58,12 +64,18 @@ async function runImport(options: ImportArguments, terminal: Terminal): Promise<
     objectBuckets === undefined ? undefined : await readText(objectBuckets),
     storageClasses === undefined ? undefined : await readText(storageClasses),
   );
+  if (options.isMove) return runMove(claims.source, lists, folder, terminal);
   const { imported, warnings, ...selection } = selectClaims(lists, classes, driver ? "direct" : "controller");
   const cosi = driver ? undefined : selectCosiClaims(lists, classes);
   const count = imported.length + (cosi?.imported.length ?? 0);
   const skipped = [...selection.skipped, ...(cosi?.skipped ?? [])];
   if (driver && lists.bucketClaims.length > 0)
     terminal.err("warning: BucketClaims are only imported with --mode controller.\n");
+  const ofV1alpha2 =
+    `${claims.source} has COSI objects of v1alpha2, for which this command writes no program. ` +
+    "Declare them with adopt: true (docs/controller-mode.md#adopt-claims).";
+  if (lists.hasV1alpha2 && count === 0 && skipped.length === 0) throw new InputError(ofV1alpha2);
+  if (lists.hasV1alpha2) terminal.err(printable(`warning: ${ofV1alpha2}\n`));
   if (count === 0 && skipped.length === 0) {
     const wanted = classes.length === 0 ? "" : ` of the StorageClass ${classes.join(" or ")}`;
     throw new InputError(
