@@ -134,7 +134,7 @@ export interface BucketAccessOptions
    * Value of `spec.bucketName` in `BucketInfo`: the name of the Bucket object (`object`), as in upstream COSI, or
    * the backend's bucket ID (`id`), which clients need. `spec.bucketID` always holds the ID.
    *
-   * @default "object"
+   * @default "object", or the name that the sidecar of v1alpha2 reports
    */
   bucketInfoName?: BucketInfoName;
   /**

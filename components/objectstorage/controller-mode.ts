@@ -193,7 +193,8 @@ export function controlledAccess(
       : recordedBucketName(access, claimedBucketName(claim)));
   const granted = {
     accessUid: access.id,
-    bucketName,
+    // The Secret of v1alpha2 has the name in the store, which its driver may have chosen.
+    bucketName: args.bucketInfoName === undefined ? recordedBucketName(access, bucketName) : bucketName,
     bucketId,
     authenticationType,
     credentials: all,

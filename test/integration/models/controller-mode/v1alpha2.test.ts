@@ -194,7 +194,8 @@ describe("controller mode on COSI v1alpha2, with a team's rights, a simulated en
     assertCode(await up(program(namespace), "failed"), "ObjectConflict", "deletionPolicy to Retain");
     await env.client.patch(kinds.bucket, { name: namespace }, { spec: { deletionPolicy: "Retain" } });
     await up(program(namespace));
-    assert.equal((await secret())["BUCKET_NAME"], bucket);
+    const { BUCKET_NAME: variable, BucketInfo: info = "" } = await secret();
+    assert.deepEqual([variable, fieldAt(JSON.parse(info), "spec", "bucketName")], [bucket, bucket]);
     await application.write(await secret());
     const [owner] = (await get(secretKind, "photos")).metadata.ownerReferences ?? [];
     assert.equal(owner?.apiVersion, kinds.claim.apiVersion);
