@@ -182,7 +182,7 @@ describe("the custom resource definitions", function () {
       });
     await assert.rejects(claim(false), errorWith("ClassNotFound", "gold"));
     for (const kind of ["BucketClass", "BucketClaim"]) {
-      const versions = definitionOf(kind).spec.versions.map((version) => ({ ...version, name: "v1alpha2" }));
+      const versions = definitionOf(kind).spec.versions.map((version) => ({ ...version, name: "v1alpha3" }));
       await createForeign(kind, { versions });
     }
     const isDiscovered = (kind: typeof bucketClassKind) =>
@@ -192,7 +192,7 @@ describe("the custom resource definitions", function () {
       );
     while (!(await isDiscovered(bucketClassKind)) || !(await isDiscovered(bucketClaimKind))) await pause(100);
     for (const adopt of [false, true])
-      await assert.rejects(claim(adopt), errorWith("UnusableCrd", /v1alpha1, but .* only \S+v1alpha2/));
+      await assert.rejects(claim(adopt), errorWith("UnusableCrd", /v1alpha1, but .* only \S+v1alpha3/));
   });
 
   it("are deleted on request, but not while objects of their kinds exist [OS1-004] [CASE-U24]", async () => {
