@@ -30,7 +30,7 @@ function likelyCause({ object: access, generated: [secret] }: Observation): stri
       : `the key is still valid, because of ${problem}`;
   }
   if (problem !== undefined)
-    return `the access was rejected with ${problem}\nIf that lasts after you have removed the cause, ${recreateAdvice(bucketAccessKind, access)}`;
+    return `the access was rejected with ${problem}\nAn access asks for ReadWrite if you may not get bucketaccessclasses. If that lasts after you have removed the cause, ${recreateAdvice(bucketAccessKind, access)}`;
   // OS2-044, OS2-046: the condition outlasts the Secret, and a repeated grant need not return a key.
   if (isProvisioned(access))
     return `Secret ${secretName(access)} was ${secret ? "emptied" : "deleted"}, and the sidecar does not repair it. Change rotation.trigger to get a new key, or replace an adopted access with a new one.`;

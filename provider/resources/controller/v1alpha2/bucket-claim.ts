@@ -1,5 +1,5 @@
 import { listAt, stringAt } from "../../../kubernetes/fields";
-import { describe, hasFinalizer, type KubernetesObject } from "../../../kubernetes/object";
+import { hasFinalizer, type KubernetesObject } from "../../../kubernetes/object";
 import {
   bucketClaimKind,
   bucketClassKind,
@@ -7,11 +7,10 @@ import {
   finalizer,
 } from "../../../models/objectstorage-v1alpha2/kinds";
 import { ownProtocol, servedProtocol } from "../../../models/objectstorage-v1alpha2/protocols";
-import { CosiError } from "../../../util/errors";
 import { nonEmpty, readRecord } from "../../../util/values";
 import { storeBucketName } from "../../bucket-access/planning/store-bucket-name";
 import { requireAppAccessReplaceable } from "../access-checks";
-import { accessesOf, bucketRules, requireNoAccesses, requireRetained } from "../claim-rules";
+import { accessesOf, bucketRules, requireNoAccesses } from "../claim-rules";
 import type { ControlledKind, Observation, Operation } from "../kind";
 import { bucketNameOf, pendingDeletionSteps, requireClaimNotTerminating } from "../pending-deletion";
 import { requireBucketOutlivesClaim } from "../static-bucket";
@@ -25,46 +24,14 @@ import {
   reportedProblem,
 } from "./conditions";
 import { requireTaggedApi } from "./dialect";
+import { requireBindable, staticBucketName } from "./static-binding";
 
 /** OS2-026: the controller keeps a deleted claim while it has this annotation. */
 const inUseAnnotation = "objectstorage.k8s.io/has-bucketaccess-references";
 
-const staticBucketName = (claim: KubernetesObject) => stringAt(claim, "spec", "existingBucketName");
-
 function withProtocols(spec: Record<string, unknown>, convert: (protocol: unknown) => unknown) {
   const protocols = listAt(spec, "protocols").map(convert);
   return { ...spec, ...(protocols.length > 0 && { protocols }) };
-}
-
-/** OS2-058, OS2-059: only the claim that a Bucket names can bind it, and only once. */
-function requireBindable(
-  { warnings }: Operation,
-  claim: KubernetesObject,
-  bucket: KubernetesObject | undefined,
-) {
-  const existing = staticBucketName(claim);
-  if (existing === null) return;
-  if (bucket === undefined) {
-    warnings.skipped({
-      check: `that Bucket ${existing} is reserved for this claim and has the policy Retain`,
-      needs: ["get", bucketKind],
-      risk: "Under the policy Delete, the controller deletes its data with this claim.",
-    });
-    return;
-  }
-  const { namespace = "", name } = claim.metadata;
-  const reference = (field: string) => stringAt(bucket, "spec", "bucketClaimRef", field);
-  const isForOther = reference("namespace") !== namespace || reference("name") !== name;
-  if (isForOther || reference("uid") !== null) {
-    const holder = `claim ${reference("namespace") ?? ""}/${reference("name") ?? ""}`;
-    throw new CosiError(
-      "ForeignObject",
-      `${describe(bucketClaimKind, claim.metadata)} cannot bind ${describe(bucketKind, bucket.metadata)}, which ` +
-        `${isForOther ? `is reserved for ${holder}` : `was bound to an earlier ${holder}`}. Have a Bucket object created ` +
-        `with another name, the same bucket in existingBucketID, and ${namespace}/${name} in bucketClaimRef.`,
-    );
-  }
-  requireRetained(claim, bucket);
 }
 
 /** OS2-054, OS2-059: under the policy Delete, deleting the claim deletes a bucket that it has never provisioned. */
