@@ -132,9 +132,10 @@ export interface BucketAccessOptions
   extraKeys?: ExtraKeys[];
   /**
    * Value of `spec.bucketName` in `BucketInfo`: the name of the Bucket object (`object`), as in upstream COSI, or
-   * the backend's bucket ID (`id`), which clients need. `spec.bucketID` always holds the ID.
+   * the backend's bucket ID (`id`), which clients need. `spec.bucketID` always holds the ID. With a v1alpha2 controller,
+   * the default is the name that the driver reports.
    *
-   * @default "object", or the name that the sidecar of v1alpha2 reports
+   * @default "object"
    */
   bucketInfoName?: BucketInfoName;
   /**
