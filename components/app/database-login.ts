@@ -2,7 +2,6 @@ import * as pulumi from "@pulumi/pulumi";
 import { caKey } from "../../provider/contracts/credentials/postgres";
 import type { CredentialEntries } from "../../provider/contracts/credentials/reader";
 import { computedName } from "../../provider/contracts/fields/naming";
-import { secretOf } from "../../provider/pulumi/derive";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
   definesKey,
@@ -118,8 +117,8 @@ export function databaseLogin(
 }
 
 function roleAtDriver(deployment: Database["deployment"], role: pulumi.Output<string>) {
-  const existing = { driver: deployment.driverResource().reference(), database: deployment.name, role };
-  return secretOf(existing) as pulumi.Output<ExistingRole>;
+  const driver = deployment.driverResource().reference() as DeepInput<ExistingRole["driver"]>;
+  return { driver, database: deployment.id, role };
 }
 
 /** A driver that ignores `stableRole` may also ignore `mode`, so its login must not reach a workload. */

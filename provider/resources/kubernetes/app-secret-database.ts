@@ -4,9 +4,11 @@
 import { caKey } from "../../contracts/credentials/postgres";
 import type { PriorData } from "../../kubernetes/prior-data";
 import type { KeyPlan } from "../../run/access-records";
+import type { RunContext } from "../../run/context";
 import { select } from "../../util/select";
-import { isUnknown } from "../../util/values";
+import { isRecord, isUnknown } from "../../util/values";
 import type { ExistingRole } from "../deployment/existing-database";
+import { keepIdentity, referenceOutput } from "../driver/driver-reference";
 import type { ChecksumInputs } from "./app-secret-checksum";
 
 /**
@@ -32,11 +34,28 @@ export interface DatabaseSecretInputs {
   __roleName?: string;
   /** The stored `tlsDefaults.options`. Its presence marks a Secret that has the TLS defaults. */
   __tlsOptions?: string;
-  /** For a login of `existingDatabase`, whose role the Secret's delete asks about. Secret, as the Driver's settings can be. */
+  /** For a login of `existingDatabase`, whose role the Secret's delete asks about. */
   __existingRole?: ExistingRole;
 }
 
 export const databaseSecretKeys = ["__caFolder", "__roleName", "__tlsOptions"] as const;
+
+/** Keeps the Driver's identity, which the preview of its update does not know. */
+export function planExistingRole(
+  ctx: RunContext,
+  { __existingRole: old }: DatabaseSecretInputs,
+  { __existingRole: next }: DatabaseSecretInputs,
+): Pick<DatabaseSecretInputs, "__existingRole"> {
+  if (next === undefined || !isRecord(next.driver)) return {};
+  return { __existingRole: { ...next, driver: keepIdentity(ctx, old?.driver, next.driver) } };
+}
+
+/** Marks the Driver's secret settings. */
+export function existingRoleOutput({
+  __existingRole: role,
+}: DatabaseSecretInputs): Pick<DatabaseSecretInputs, "__existingRole"> {
+  return role === undefined ? {} : { __existingRole: { ...role, driver: referenceOutput(role.driver) } };
+}
 
 type Secret = DatabaseSecretInputs & ChecksumInputs & PriorData & { readonly data: Record<string, string> };
 

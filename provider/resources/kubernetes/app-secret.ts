@@ -61,7 +61,13 @@ import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { foreignSecretError, requireAdoptable, warnOfPossibleController } from "./foreign-secret";
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
-import { planDatabaseSecret, databaseSecretKeys, type DatabaseSecretInputs } from "./app-secret-database";
+import {
+  existingRoleOutput,
+  planDatabaseSecret,
+  planExistingRole,
+  databaseSecretKeys,
+  type DatabaseSecretInputs,
+} from "./app-secret-database";
 
 export interface AppSecretInputs
   extends Omit<DataObjectContent, "owner" | "finalizer">, PriorData, ChecksumInputs, DatabaseSecretInputs {
@@ -218,6 +224,7 @@ export function createProvider(ctx: RunContext) {
       const { plan } = ctx.accesses.at(news.resource);
       const inputs = {
         ...keepResource(olds, keepPriorData(olds, planDatabaseSecret(olds, news, plan))),
+        ...planExistingRole(ctx, olds, news),
         name,
         ...formerSecretsOf(history.stored, { namespace: news.namespace, name }),
       };
@@ -360,7 +367,7 @@ function outputsOf(outputs: AppSecretOutputs): AppSecretOutputs & { schemaVersio
     kubernetes: targetOutput(kubernetes),
     ...(typeof kubernetes?.kubeconfig === "string" && { __clusterSettings: settingsOf(kubernetes) }),
     data: secretOutput(data),
-    ...(outputs.__existingRole && { __existingRole: secretOutput(outputs.__existingRole) }),
+    ...existingRoleOutput(outputs),
     namespace,
     name,
     stack,

@@ -6,7 +6,6 @@ import { describe, secretKind, type KubernetesObject } from "../../kubernetes/ob
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { inspectExistingRole, type ExistingRole } from "../deployment/existing-database";
-import { keepIdentity } from "../driver/driver-reference";
 
 type Entries = Readonly<Record<string, string>>;
 
@@ -27,10 +26,7 @@ export async function requireRestorableLogin(
   if (!restoresLoginOf(role, written, saved)) return;
   const [own, backup] = [secret.metadata, backupOf(secret)].map((one) => describe(secretKind, one));
   const unused = `If no application needs that login, delete ${backup} instead.`;
-  const found = await inspectExistingRole(ctx, {
-    ...existing,
-    driver: keepIdentity(ctx, undefined, existing.driver),
-  }).catch((error: unknown) => {
+  const found = await inspectExistingRole(ctx, existing).catch((error: unknown) => {
     if (!(error instanceof CosiError)) throw error;
     const text = `${own} was not restored, because it is unknown whether the role ${role} can log in.`;
     throw new CosiError("RoleDisabled", [text, unused, error.detail], { cause: error });

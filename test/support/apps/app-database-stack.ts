@@ -48,11 +48,13 @@ export function useAppDatabaseStack() {
   let contents: PostgresContents;
   let variables: Record<string, string>;
   let stack: Stack;
+  let server: PostgresAccess;
 
   before(async function () {
     psqlPath = (await skipIfUnavailable(this, "psql", provideTool("psql"))).path;
     const postgres = await startLocalPostgres();
     cleanup.unshift(() => postgres.stop());
+    server = postgres;
     cluster = await Cluster.start({ controllerManager: false });
     cleanup.unshift(() => cluster.stop());
     await addFakeVector(postgres);
@@ -98,6 +100,7 @@ export function useAppDatabaseStack() {
     assertOnlyCurrentLogins,
     stack: () => stack,
     cluster: () => cluster,
+    server: () => server,
     contents: () => contents,
     variables: () => variables,
   };
