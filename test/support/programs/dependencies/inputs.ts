@@ -35,7 +35,7 @@ const replacing = words(`
   existingBucketId existingBucketName existingDeploymentId existingDeploymentName provisioner provisionerSecret
   bucketClassName bucketAccessClassName storageClassName deploymentClassName deploymentAccessClassName
   protocol protocols requestProtocol parameters accessParameters rotation existingAccount serviceAccountName
-  accessMode prefix allowDelete deletePrefixes allowBucketListing allowRetention
+  accessMode prefix allowDelete deletePrefixes allowBucketListing allowRetention existingDatabase role
   objectbucket.StorageClass.reclaimPolicy
 `);
 
