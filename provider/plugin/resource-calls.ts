@@ -11,7 +11,8 @@ import { omitNones } from "../pulumi/inputs/missing-outputs";
 import type { ResourceKind } from "./kind";
 import { rejectLostEnvironment, warnOfLostEnvironment } from "./lost-secrets";
 import type { Properties } from "./properties";
-import { copyPropertySecrets } from "./secrets";
+import { secretOutputsOf } from "./schema-types";
+import { copyPropertySecrets, secret } from "./secrets";
 import { parseUrn } from "./urn";
 import type { RunContext } from "../run/context";
 import { dataChoice } from "../util/resume-data";
@@ -107,7 +108,7 @@ export async function create(
 
 /** The outputs of a create that are known without calling the driver. */
 export function previewOfCreate(kind: ResourceKind, inputs: Properties): Properties {
-  return withReference(kind, { ...kind.toProvider(inputs), ...unknowns(kind.computed) });
+  return withReference(kind, { ...kind.toProvider(inputs), ...unknowns(kind, kind.computed) });
 }
 
 export async function read(
@@ -149,7 +150,10 @@ export function previewOfUpdate(kind: ResourceKind, olds: ResourceState, news: P
   const known = [...unchangedOutputs, ...(kind.outputsFromInputs?.(before, after) ?? [])];
   return withReference(kind, {
     ...inputs,
-    ...unknowns(kind.computed.filter((key) => !known.includes(key))),
+    ...unknowns(
+      kind,
+      kind.computed.filter((key) => !known.includes(key)),
+    ),
     ...Object.fromEntries(unchangedOutputs.map((key) => [key, olds.outputs[key] ?? null])),
   });
 }
@@ -193,8 +197,13 @@ function unpackReferences(kind: ResourceKind, inputs: Properties): Properties {
   };
 }
 
-function unknowns(keys: readonly string[]): Properties {
-  return Object.fromEntries(keys.map((key) => [key, pulumi.runtime.unknownValue]));
+/** An output that will be secret is so in the preview too, because a saved plan compares that. */
+function unknowns(kind: ResourceKind, keys: readonly string[]): Properties {
+  const { unknownValue } = pulumi.runtime;
+  const secrets = secretOutputsOf(kind.type);
+  return Object.fromEntries(
+    keys.map((key) => [key, secrets.includes(key) ? secret(unknownValue) : unknownValue]),
+  );
 }
 
 /** Keeps secrets secret in the state of a failed resource. */

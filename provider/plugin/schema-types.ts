@@ -6,6 +6,7 @@ import schema from "./schema.json";
 export interface SchemaType {
   /** The value cannot be an output. */
   readonly plain?: boolean;
+  readonly secret?: boolean;
   readonly type?: string;
   readonly $ref?: string;
   readonly items?: SchemaType;
@@ -34,6 +35,12 @@ export function inputsOfResource(type: string): ObjectType {
   const found = resources[`cosi:index:${type}`];
   if (found === undefined) throw new Error(`the schema has no resource ${type}`);
   return { properties: mapValues(found.inputProperties, resolved), required: found.requiredInputs };
+}
+
+/** The names of the secret outputs of a resource such as `Bucket`. */
+export function secretOutputsOf(type: string): string[] {
+  const outputs = Object.entries(resources[`cosi:index:${type}`]?.properties ?? {});
+  return outputs.filter(([, { secret }]) => secret === true).map(([name]) => name);
 }
 
 export function isComponentToken(token: string): boolean {

@@ -99,6 +99,14 @@ export abstract class DynamicResource extends pulumi.CustomResource {
       });
     }
   }
+
+  /**
+   * Makes the outputs that the provider returns as secrets secret in a preview too. Otherwise a saved plan is violated
+   * when an unknown input of another resource turns out to be secret.
+   */
+  protected markSecret(...outputs: string[]): void {
+    for (const name of outputs) Reflect.set(this, name, pulumi.secret(Reflect.get(this, name)));
+  }
 }
 
 /**

@@ -7,6 +7,7 @@ import * as cosi from "../../index";
 import { fieldAt, listAt } from "../../provider/kubernetes/fields";
 import { unknownOutput } from "../../provider/pulumi/derive";
 import { holdsSecret } from "../../provider/util/values";
+import { everyComponent } from "../support/programs/components/every-component";
 import { only, run, type Registered } from "./objectstorage/mocks";
 
 const namespace = "shop";
@@ -55,6 +56,38 @@ describe("the inputs that a saved plan compares", () => {
     assert.ok(holdsSecret(only(objectsIn(registered), "BucketClaim").inputs));
     assert.ok(!holdsSecret(only(objectsIn(registered), "BucketAccess").inputs));
     assert.ok(!holdsSecret(only(dynamicIn(registered), "ClaimBinding").inputs));
+  });
+
+  it("are secret in the preview if they take an output that is documented as secret", async () => {
+    const names = ["credentials", "accessKeyId", "accessSecretKey", "secretAccessKey", "accessToken"];
+    const found = new Map<string, Promise<boolean>>();
+    const program = () => {
+      const driver = new cosi.Driver("store", { endpoint });
+      const controlled = { namespace, bucketClassName: "gold", bucketAccessClassName: "keys" };
+      const bucket = new cosi.Bucket("keyed", { driver });
+      const app = new cosi.AppBucket("app", { namespace, driver });
+      const resources: Record<string, object> = {
+        ...Object.fromEntries(everyComponent(cosi).map(({ what, create }, i) => [what, create(`r${i}`, {})])),
+        app,
+        appAccess: new cosi.AppBucketAccess("app-access", { bucket: app }),
+        controlledApp: new cosi.AppBucket("controlled", controlled),
+        rookApp: new cosi.AppBucket("rook", { namespace, storageClassName: "rook" }),
+      };
+      for (const [what, resource] of Object.entries(resources))
+        for (const name of names.filter((each) => each in resource))
+          found.set(
+            `${what}.${name}`,
+            pulumi.isSecret(Reflect.get(resource, name) as pulumi.Output<unknown>),
+          );
+      const { secretData } = new cosi.BucketAccess("keyed", { bucket, secretKeys: { KEY: "accessKeyId" } });
+      found.set("secretData", pulumi.isSecret(secretData));
+    };
+    // Like the preview of a dynamic resource's create, which returns only the inputs.
+    await run(program, { preview: true, answer: ({ inputs }) => ({ id: "", state: inputs as object }) });
+    const plain = [];
+    for (const [name, isSecret] of found) if (!(await isSecret)) plain.push(name);
+    assert.deepEqual(plain, []);
+    assert.ok(found.size > 25, String(found.size));
   });
 
   it("have no empty parameters of a StorageClass, and no secret without a value", async () => {

@@ -78,14 +78,10 @@ export class AdoptedClaim extends DynamicResource {
       additionalState: undefined,
     };
     const file = "models/objectbucket/adopted-claim";
-    const options = pulumi.mergeOptions(
-      {
-        deleteBeforeReplace: true,
-        additionalSecretOutputs: ["accessKeyId", "secretAccessKey", "secretData"],
-      },
-      opts,
-    );
+    const additionalSecretOutputs = ["accessKeyId", "secretAccessKey", "secretData"];
+    const options = pulumi.mergeOptions({ deleteBeforeReplace: true, additionalSecretOutputs }, opts);
     super("cosi/objectbucket", "AdoptedClaim", file, name, { ...outputs, ...args }, options);
+    this.markSecret(...additionalSecretOutputs);
   }
 }
 

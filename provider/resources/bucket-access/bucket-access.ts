@@ -362,7 +362,9 @@ export class BucketAccess extends DynamicResource {
     };
     super("cosi", "BucketAccess", "bucket-access/provider", name, props, accessReplacementOrder(args, opts));
     announceNewAddress(driver, this);
-    if (!hasSecretOptions(args)) this.secretData = pulumi.output(null);
+    this.markSecret("credentials", "accessKeyId", "accessSecretKey", "accessToken", "issued");
+    if (hasSecretOptions(args)) this.markSecret("secretData");
+    else this.secretData = pulumi.output(null);
     const isTyped = args.typedParameters?.includes("prefix") === true;
     this.#definesPrefix = () =>
       isTyped ||

@@ -35,6 +35,7 @@ export abstract class ControlledResource extends DynamicResource {
       props,
       pulumi.mergeOptions(opts, { additionalSecretOutputs, ...order }),
     );
+    this.markSecret(...additionalSecretOutputs);
   }
 }
 

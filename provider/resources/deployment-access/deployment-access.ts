@@ -168,5 +168,6 @@ export class DeploymentAccess extends DynamicResource {
       accessReplacementOrder(args, opts),
     );
     announceNewAddress(driver, this);
+    this.markSecret("credentials");
   }
 }

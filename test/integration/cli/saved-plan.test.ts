@@ -23,6 +23,8 @@ describe("a key that becomes due between a saved plan and its update, with a fak
 const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(driver.fake.endpoint)} });
 const bucket = new cosi.Bucket("photos", { driver });
 const web = new cosi.BucketAccess("web", { bucket, rotation: { everyDays: 1 } });
+// The plan of a rotation does not know this output, and must already have it as a secret.
+export const key = web.secretAccessKey;
 `;
 
   before(async () => {

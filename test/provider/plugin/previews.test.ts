@@ -44,6 +44,14 @@ describe("a saved plan", () => {
     });
   }
 
+  it("marks the unknown credentials of a new access as secret", async () => {
+    const preview = async (type: string) =>
+      previewOfCreate(kindOf(`cosi:index:${type}`), await checked(type, {}));
+    const { accessKeyId, credentials, accountId } = await preview("BucketAccess");
+    assert.deepEqual([accessKeyId, credentials, accountId], [secret(unknown), secret(unknown), unknown]);
+    assert.deepEqual((await preview("DeploymentAccess"))["credentials"], secret(unknown));
+  });
+
   it("has the same Driver inputs as the update, with a secret argument", async () => {
     const before = await checked("Driver", { command: ["cosi-driver-s3", unknown] });
     const after = await checked("Driver", { command: ["cosi-driver-s3", secret("--key=hush")] });

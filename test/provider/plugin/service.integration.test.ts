@@ -637,7 +637,10 @@ describe("the plugin's provider protocol", () => {
       before.inputs,
     );
     assert.deepEqual((await plugin.diff(readers, before, inputs)).replaces, []);
-    assert.equal((await plugin.update(readers, before, inputs, true)).outputs["secretData"], unknown);
+    assert.deepEqual(
+      (await plugin.update(readers, before, inputs, true)).outputs["secretData"],
+      secret(unknown),
+    );
     assert.deepEqual(
       (await plugin.update(readers, before, inputs)).outputs["secretData"],
       secret({ KEY: secretKey }),
