@@ -10,10 +10,10 @@ import type { Alias } from "@pulumi/pulumi/proto/alias_pb";
 import { CallbacksService, type ICallbacksServer } from "@pulumi/pulumi/proto/callback_grpc_pb";
 import { Callback, CallbackInvokeResponse } from "@pulumi/pulumi/proto/callback_pb";
 import type { ConstructRequest } from "@pulumi/pulumi/proto/provider_pb";
-import { ResourceMonitorClient } from "@pulumi/pulumi/proto/resource_grpc_pb";
 import { TransformRequest, TransformResponse } from "@pulumi/pulumi/proto/resource_pb";
 import { stringAt } from "../kubernetes/fields";
 import { rejectMove, type Evidence } from "../pulumi/left-data";
+import { monitorClient } from "../pulumi/sdk-workarounds";
 import type { RunContext } from "../run/context";
 import { fingerprint, type NewData, type Outline } from "../run/data-moves";
 import { errorText } from "../util/error-text";
@@ -109,9 +109,7 @@ export class ConsumerCheck {
       "127.0.0.1:0",
       grpc.ServerCredentials.createInsecure(),
     );
-    const monitor = new ResourceMonitorClient(monitorAddress, grpc.credentials.createInsecure(), {
-      "grpc.enable_http_proxy": 0,
-    });
+    const monitor = monitorClient(monitorAddress);
     await new Promise<void>((resolve, reject) => {
       monitor.registerStackTransform(
         new Callback().setTarget(`127.0.0.1:${port}`).setToken("data"),

@@ -1,7 +1,8 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import * as grpc from "@grpc/grpc-js";
-import { EngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
+import type { IEngineClient } from "@pulumi/pulumi/proto/engine_grpc_pb";
 import { LogRequest, LogSeverity } from "@pulumi/pulumi/proto/engine_pb";
+import { engineClient } from "../pulumi/sdk-workarounds";
 import { engineAddress } from "../util/host-process";
 
 const timeoutMilliseconds = 2_000;
@@ -14,7 +15,7 @@ const resource = new AsyncLocalStorage<string>();
 /** Sends log lines to the engine, which shows them under their resource. */
 export class EngineLog {
   readonly #pending = new Set<Promise<void>>();
-  #client: EngineClient | undefined;
+  #client: IEngineClient | undefined;
 
   /** Attributes the lines that `call` logs to a resource, and flushes them before it returns. */
   during<Result>(urn: string, call: () => Promise<Result>): Promise<Result> {
@@ -34,7 +35,7 @@ export class EngineLog {
       process.stdout.write(`${line}\n`);
       return;
     }
-    this.#client ??= new EngineClient(address, grpc.credentials.createInsecure());
+    this.#client ??= engineClient(address);
     const isWarning = line.startsWith(warningPrefix);
     const request = new LogRequest()
       .setSeverity(isWarning ? LogSeverity.WARNING : LogSeverity.INFO)
@@ -45,7 +46,7 @@ export class EngineLog {
   };
 
   /** A failure to log is ignored. */
-  #send(client: EngineClient, request: LogRequest): Promise<void> {
+  #send(client: IEngineClient, request: LogRequest): Promise<void> {
     return new Promise((resolve) => {
       const options = { deadline: Date.now() + timeoutMilliseconds };
       client.log(request, new grpc.Metadata(), options, () => {

@@ -485,6 +485,25 @@ export async function serializeOutputs(
   return { urn: await urnOf(component), state, dependencies };
 }
 
+/** The SDK's own clients have its client options, which send the token of the run. */
+export function engineClient(address: string) {
+  return withAddresses(address, "", sdkSettings.getEngine);
+}
+
+/** Like {@link engineClient}, for the resource monitor. */
+export function monitorClient(address: string) {
+  return withAddresses("", address, sdkSettings.getMonitor);
+}
+
+function withAddresses<Client>(engine: string, monitor: string, connect: () => Client | undefined): Client {
+  const client = sdk().withLocalStorage(() => {
+    sdkSettings.resetOptions("", "", 0, engine, monitor, false, "");
+    return connect();
+  });
+  if (client === undefined) throw unsupportedSdk("The plugin cannot reach Pulumi", "returns no client");
+  return client;
+}
+
 /** Runs the constructors of one program's components. Create one per process. */
 export class ComponentRuntime {
   static readonly #call = new AsyncLocalStorage<(error: unknown) => void>();

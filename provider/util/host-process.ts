@@ -46,8 +46,7 @@ export function watchEngine(address: string, onExit: () => void): void {
 
 /**
  * Calls back when the engine cancels the run of a dynamic provider host, as it does on Ctrl-C. The host receives no
- * signal and answers the Cancel RPC without telling its providers, so this observes its HTTP/2 requests. Node.js
- * reports them since 22.17.
+ * signal and answers the Cancel RPC without telling its providers, so this observes its HTTP/2 requests.
  */
 export function onHostCancel(callback: () => void): void {
   if (engineAddress() === undefined) return;
