@@ -13,7 +13,7 @@ spec:
   # pulumi-cosi needs Node.js 26, which the default image may lack.
   workspaceTemplate:
     spec:
-      image: pulumi/pulumi-nodejs-26:3.278.0
+      image: pulumi/pulumi-nodejs-26:3.281.0
 
   # Deleting the Stack revokes its keys and applies each bucket's deletion policy.
   destroyOnFinalize: true

@@ -5,12 +5,12 @@ import {
   noRelease,
   pulumiKubernetesRelease,
   pulumiRelease,
+  pulumiYamlRelease,
   seaweedfsRelease,
 } from "./release/recipes";
 import type { Tool, InstallLocation } from "./tool";
 
-/** 3.279.0 to 3.281.0 reject a saved plan in which an unknown input becomes a secret. */
-const PULUMI = "3.278.0";
+const PULUMI = "3.281.0";
 const KUBERNETES = "1.37.2";
 
 /** `pulumi import --file`, which takes a dynamic resource's recorded inputs, came with 3.254.0. */
@@ -58,8 +58,7 @@ export const tools = {
     name: "pulumi-language-yaml",
     version: "1.25.0",
     user: { kind: "beside", tool: "pulumi", place: userPulumi },
-    // It comes in the same archive.
-    release: pulumiRelease(PULUMI),
+    release: pulumiYamlRelease("1.25.0"),
     go: {
       module: "pulumi-language-yaml",
       package: "github.com/pulumi/pulumi-yaml/cmd/pulumi-language-yaml",

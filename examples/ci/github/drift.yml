@@ -37,7 +37,7 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: pulumi/actions@v7
-        with: { pulumi-version: 3.278.0 }
+        with: { pulumi-version: ^3.281.0 }
       - name: Deployed
         env:
           PULUMI_ACCESS_TOKEN: ${{ secrets.PULUMI_ACCESS_TOKEN }}

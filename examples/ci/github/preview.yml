@@ -49,7 +49,7 @@ jobs:
           node-version: 26
           cache: npm
       - uses: pulumi/actions@v7
-        with: { pulumi-version: 3.278.0 }
+        with: { pulumi-version: ^3.281.0 }
       - name: Install
         run: npm ci
       # A helm.v4.Chart needs the API server even in a preview. Use an account that cannot read Secrets.

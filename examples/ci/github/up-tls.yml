@@ -43,7 +43,7 @@ jobs:
           node-version: 26
           cache: npm
       - uses: pulumi/actions@v7
-        with: { pulumi-version: 3.278.0 }
+        with: { pulumi-version: ^3.281.0 }
       - name: Install
         run: npm ci
       # A helm.v4.Chart needs the API server even in a preview. Use an account that cannot read Secrets.
@@ -93,7 +93,7 @@ jobs:
           node-version: 26
           cache: npm
       - uses: pulumi/actions@v7
-        with: { pulumi-version: 3.278.0 }
+        with: { pulumi-version: ^3.281.0 }
       # Outside the checkout, so that Pulumi records the update as that of a clean commit.
       - uses: actions/download-artifact@v8
         with:

@@ -7,7 +7,7 @@ variables:
     value: ""
     description: The line that a failed job "plan" printed, starting with "Allow:"
 default:
-  image: { name: "pulumi/pulumi-nodejs-26:3.278.0", entrypoint: [""] }
+  image: { name: "pulumi/pulumi-nodejs-26:3.281.0", entrypoint: [""] }
   before_script: [npm ci]
 
 # A k8s.Provider records the path in KUBECONFIG, and a plan with another path does not apply. So the job gets its own

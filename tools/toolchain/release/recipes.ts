@@ -17,7 +17,7 @@ function goPlatform(platform: Platform): { readonly os: "linux" | "darwin"; read
 const github = (repository: string, tag: string) =>
   `https://github.com/${repository}/releases/download/${tag}`;
 
-/** The CLI and its language hosts, which come in one archive. */
+/** The CLI and its language hosts except that of YAML, which come in one archive. */
 export const pulumiRelease =
   (version: string) =>
   (platform: Platform): Release => {
@@ -30,12 +30,25 @@ export const pulumiRelease =
       programs: {
         pulumi: "pulumi/pulumi",
         "pulumi-language-nodejs": "pulumi/pulumi-language-nodejs",
-        "pulumi-language-yaml": "pulumi/pulumi-language-yaml",
         "pulumi-language-python": "pulumi/pulumi-language-python",
         "pulumi-language-python-exec": "pulumi/pulumi-language-python-exec",
         "pulumi-language-go": "pulumi/pulumi-language-go",
       },
       versionCheck: { program: "pulumi", arguments: ["version"] },
+    };
+  };
+
+export const pulumiYamlRelease =
+  (version: string) =>
+  (platform: Platform): Release => {
+    const { os, arch } = goPlatform(platform);
+    const release = github("pulumi/pulumi-yaml", `v${version}`);
+    return {
+      version,
+      url: `${release}/pulumi-language-yaml-v${version}-${os}-${arch}.tar.gz`,
+      format: "tar.gz",
+      checksums: { url: `${release}/pulumi-yaml-${version}-checksums.txt`, algorithm: "sha256" },
+      programs: { "pulumi-language-yaml": "pulumi-language-yaml" },
     };
   };
 

@@ -6,26 +6,26 @@ import { tools } from "../../../../tools/toolchain/tools";
 
 /** These are the files that users download. Check the names against the release before changing them. */
 const RELEASES = `
-pulumi linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-nodejs linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-nodejs linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-nodejs darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-nodejs darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-yaml linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-yaml linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-yaml darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-yaml darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-python linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-python linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-python darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-python darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-go linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-go linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-go darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
-pulumi-language-go darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-v3.278.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.278.0/pulumi-3.278.0-checksums.txt
+pulumi linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-nodejs linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-nodejs linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-nodejs darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-nodejs darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-nodejs), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-yaml linux-x64: https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-language-yaml-v1.25.0-linux-amd64.tar.gz (tar.gz, pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-yaml-1.25.0-checksums.txt
+pulumi-language-yaml linux-arm64: https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-language-yaml-v1.25.0-linux-arm64.tar.gz (tar.gz, pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-yaml-1.25.0-checksums.txt
+pulumi-language-yaml darwin-x64: https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-language-yaml-v1.25.0-darwin-amd64.tar.gz (tar.gz, pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-yaml-1.25.0-checksums.txt
+pulumi-language-yaml darwin-arm64: https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-language-yaml-v1.25.0-darwin-arm64.tar.gz (tar.gz, pulumi-language-yaml), sha256 in https://github.com/pulumi/pulumi-yaml/releases/download/v1.25.0/pulumi-yaml-1.25.0-checksums.txt
+pulumi-language-python linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-python linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-python darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-python darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-python), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-go linux-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-go linux-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-linux-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-go darwin-x64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-x64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
+pulumi-language-go darwin-arm64: https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-v3.281.0-darwin-arm64.tar.gz (tar.gz, pulumi/pulumi-language-go), sha256 in https://github.com/pulumi/pulumi/releases/download/v3.281.0/pulumi-3.281.0-checksums.txt
 pulumi-resource-kubernetes linux-x64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-linux-amd64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
 pulumi-resource-kubernetes linux-arm64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-linux-arm64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
 pulumi-resource-kubernetes darwin-x64: https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-resource-kubernetes-v4.25.0-darwin-amd64.tar.gz (tar.gz, pulumi-resource-kubernetes), sha256 in https://github.com/pulumi/pulumi-kubernetes/releases/download/v4.25.0/pulumi-kubernetes_4.25.0_checksums.txt
@@ -166,18 +166,18 @@ describe("tool releases", () => {
     assert.deepEqual(lines, RELEASES.trim().split("\n"));
   });
 
-  it("match the version built from source, except the language hosts, which ship with the CLI", () => {
+  it("match the version built from source, except the language hosts that ship with the CLI", () => {
     for (const tool of Object.values(tools)) {
       const release = tool.release("linux-x64");
       if ("absent" in release) continue;
-      const version = tool.name.startsWith("pulumi-language-") ? tools.pulumi.version : tool.version;
+      const version = /^pulumi-language-(?!yaml)/.test(tool.name) ? tools.pulumi.version : tool.version;
       assert.equal(release.version, version, tool.name);
     }
   });
 
-  it("use one archive for the CLI and its language hosts", () => {
+  it("use one archive for the CLI and its language hosts, except that of YAML", () => {
     for (const platform of platforms) {
-      for (const host of ["nodejs", "yaml", "python", "go"] as const) {
+      for (const host of ["nodejs", "python", "go"] as const) {
         assert.deepEqual(tools[`pulumi-language-${host}`].release(platform), tools.pulumi.release(platform));
       }
     }
