@@ -108,8 +108,8 @@ function replacedOnlyWith(identity: Identity, fields: ReadonlySet<string>): pulu
  * One unknown label makes the whole of `metadata` unknown, and a preview would take that for a new name. So the preview
  * gets the name and the namespace, and an unknown value for each other field.
  *
- * A saved plan accepts any value for an unknown field, but neither a further field nor a secret in place of the whole
- * object. An unknown value can turn out to be secret, so it is always the fields that are marked as secret.
+ * A saved plan accepts any value for an unknown field, but no further field and no change of secrecy. So it is always
+ * the fields that are marked as secret, in the preview too.
  */
 async function fieldByField(
   metadata: unknown,
@@ -123,7 +123,8 @@ async function fieldByField(
   const place = select(identity, ["name", "namespace"]);
   if (value === undefined) {
     if (known === undefined || !pulumi.runtime.isDryRun()) return unknownOutput();
-    return { ...Object.fromEntries([...fields].map((field) => [field, unknownOutput()])), ...place };
+    const unknown = isSecret ? secretOf(unknownOutput()) : unknownOutput();
+    return { ...Object.fromEntries([...fields].map((field) => [field, unknown])), ...place };
   }
   if (!isSecret) return metadata;
   return mapValues(definedIn(value), (field, key) =>

@@ -114,7 +114,6 @@ export class ConsumerCheck {
       monitor.registerStackTransform(
         new Callback().setTarget(`127.0.0.1:${port}`).setToken("data"),
         (error) => {
-          monitor.close();
           if (error) reject(error);
           else resolve();
         },

@@ -28,7 +28,7 @@ export function secretOf<Input>(input: Input): pulumi.Output<pulumi.Unwrap<Input
   return outputOf(input, { ...noMarks(), isSecret: true }, (value) => value);
 }
 
-/** An output that is unknown, and neither secret nor dependent on a resource. A saved plan accepts any value for it. */
+/** An output that is unknown, and neither secret nor dependent on a resource. A saved plan accepts any plain value for it. */
 export function unknownOutput(): pulumi.Output<unknown> {
   return outputOf(undefined, { ...noMarks(), isKnown: false }, () => undefined);
 }
@@ -72,13 +72,13 @@ export function withDependencies<Input>(input: Input, resources: Promise<pulumi.
 }
 
 /**
- * Copies an input, and makes the secrets in it plain that have no value, or none yet. The Kubernetes plugin rejects a
- * secret without a value, and a saved plan does not let an unknown secret turn out to be absent.
+ * Copies an input, and makes the secrets in it plain that have no value, which the Kubernetes plugin rejects. An unknown
+ * secret stays secret, because a saved plan does not let a plain value turn out to be secret.
  */
 export function withoutEmptySecrets<Input>(input: Input): Input {
   return mapOutputs(input, (output, value) => {
     const isSecret = Promise.all([output.isSecret, output.isKnown, value]).then(
-      ([isMarked, isKnown, own]) => isMarked && isKnown && own !== undefined && own !== null,
+      ([isMarked, isKnown, own]) => isMarked && (!isKnown || (own !== undefined && own !== null)),
     );
     return createOutput(output.resources(), value, output.isKnown, isSecret, output.allResources());
   });

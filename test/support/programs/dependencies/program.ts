@@ -58,10 +58,8 @@ const form = (mark, convert) => (name, create) => create({
 const derived = isRevised ? unknown : known;
 const plain = form("open", derived);
 const secret = form("${secretMark}", (value) => pulumi.secret(derived(value)));
-// Like a resource's secret output, it is not even marked as secret until it is known.
-const unmarked = form("${secretMark}", (value) => unknown(value).apply(pulumi.secret));
-// A saved plan cannot foresee that the copy of a class that a claim keeps will be marked. See docs/ci.md.
-const unknownSecret = isRevised ? secret : unmarked;
+// Like a key's output. A saved plan of any resource is violated if a value is not marked as secret until it is known.
+const unknownSecret = form("${secretMark}", (value) => pulumi.secret(unknown(value)));
 
 const onObjects = (edit) => ({ type, props, opts }) =>
   type.startsWith("kubernetes:") ? { props: { ...props, metadata: edit(props.metadata) }, opts } : undefined;
@@ -82,7 +80,7 @@ const driver = driverOf("store");
   ${declare("AppBucketAccess", "app-reader", "bucket", "timeoutSeconds")};
 }
 // The core resources take maps in which only some values are unknown.
-unmarked("core", ({ from, text }) => {
+unknownSecret("core", ({ from, text }) => {
   if (!isRevised) return;
   const parameters = { emptyOnDelete: "true", versioning: from("true") };
   const bucket = new cosi.Bucket("core", { driver, parameters, settings: { tags: { fixed: "yes", team: from(text) } } }, opts);
@@ -107,7 +105,7 @@ unmarked("core", ({ from, text }) => {
   for (const age of isRevised ? ["old", "new"] : ["old"]) {
     claim(age + "-owned", {}, { transformations: [owned] });
     const name = age + "-annotated";
-    const bucketClaim = unmarked(age, ({ from, text }) => claim(name, { annotations: { checksum: from(text) } }));
+    const bucketClaim = unknownSecret(age, ({ from, text }) => claim(name, { annotations: { checksum: from(text) } }));
     new cosi.objectstorage.BucketAccess(name, { ...place, bucketClaim, bucketAccessClass, credentialsSecretName: name }, opts);
   }
   ${declare("objectstorage.BucketAccess", "photos", 'namespace, bucketClaim, bucketAccessClass, credentialsSecretName: "photos"', "timeoutSeconds")};
