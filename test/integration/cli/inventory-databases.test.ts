@@ -82,18 +82,7 @@ describe("pulumi-cosi inventory, on PostgreSQL", function () {
     ])
       await query(stack.postgres, statement);
     stack.environment[existingDatabasesVariable] = "wiki:wiki";
-    await stack.succeed([
-      {
-        type: "Deployment",
-        name: "wiki",
-        args: { driver: { $resource: "postgres" }, existingDeploymentId: "wiki" },
-      },
-      {
-        type: "DeploymentAccess",
-        name: "wiki",
-        args: { deployment: { $resource: "wiki" }, parameters: { existingRole: "wiki" } },
-      },
-    ]);
+    await stack.succeed([appDatabase({ existingDatabase: { name: "wiki", role: "wiki" } }, "wiki")]);
     const { databases, logins } = await inventoryReport({}, await state());
     const login = logins?.find(({ database }) => database === "wiki");
     assert.deepEqual([login?.status, login?.existingRole], ["managed", "wiki"]);
