@@ -13,8 +13,6 @@ export interface ExistingDatabase {
 }
 
 export interface ExistingRole {
-  readonly canLogin: boolean;
-  readonly hasSessions: boolean;
   /** It has the privilege to connect to the database, and that database accepts connections. */
   readonly canConnect: boolean;
   /** Itself, the roles of which it is a direct member, and then those of which they are members. */
@@ -25,6 +23,8 @@ export interface ReachedRole {
   readonly name: string;
   /** As `ALTER ROLE` spells them. */
   readonly attributes: readonly string[];
+  readonly canLogin: boolean;
+  readonly hasSessions: boolean;
   readonly isAdministrator: boolean;
   readonly isOurs: boolean;
   /** The existing role's own membership that leads here. Undefined for the existing role. */
@@ -50,16 +50,13 @@ export async function findExistingRole(
   { database, role }: Pair,
 ): Promise<ExistingRole | undefined> {
   const [row] = await session.query(
-    `SELECT rolcanlogin AS "canLogin", EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) AS "hasSessions",
-      EXISTS (SELECT FROM pg_database d WHERE datname::text = $2::text AND datallowconn
+    `SELECT EXISTS (SELECT FROM pg_database d WHERE datname::text = $2::text AND datallowconn
         AND has_database_privilege(r.oid, d.oid, 'CONNECT')) AS "canConnect"
       FROM pg_roles r WHERE rolname::text = $1::text`,
     [role, database],
   );
   if (row === undefined) return undefined;
   return {
-    canLogin: row["canLogin"] === true,
-    hasSessions: row["hasSessions"] === true,
     canConnect: row["canConnect"] === true,
     reached: await reachedRoles(session, role),
   };
@@ -83,6 +80,7 @@ async function reachedRoles(session: Session, role: string): Promise<ReachedRole
         UNION SELECT m.roleid, coalesce(first, m.roleid), coalesce(reached.grantor, m.grantor)
           FROM pg_auth_members m JOIN reached ON m.member = reached.oid)
       SELECT r.rolname::text AS name, ${ATTRIBUTES} AS attributes, r.rolname = current_user AS "isAdministrator",
+        r.rolcanlogin AS "canLogin", EXISTS (SELECT FROM pg_stat_activity WHERE usesysid = r.oid) AS "hasSessions",
         shobj_description(r.oid, 'pg_authid') AS record, pg_get_userbyid(first)::text AS first,
         coalesce(o.rolname, current_user)::text AS grantor
       FROM reached JOIN pg_roles r USING (oid) LEFT JOIN pg_roles o ON o.oid = reached.grantor
@@ -94,6 +92,8 @@ async function reachedRoles(session: Session, role: string): Promise<ReachedRole
     return {
       name,
       attributes: attributesIn(textIn(row, "attributes")),
+      canLogin: row["canLogin"] === true,
+      hasSessions: row["hasSessions"] === true,
       isAdministrator: row["isAdministrator"] === true,
       isOurs: isDeploymentRole(name) || hasRecord(textIn(row, "record")),
       through: first === "" ? undefined : { role: first, grantor: textIn(row, "grantor") },

@@ -20,7 +20,7 @@ import { requireAdmitted, sessionUserWarnings } from "./admission";
 import { type AllowedPairs, formatPair, isAllowed, type Pair } from "./allowed-pairs";
 import { findExistingDatabase, findExistingRole, hasRightsOf } from "./facts";
 import { type OldProfile, planProfile, type Profile } from "./login-profile";
-import { loginFinding, refusalOf, refused } from "./refusals";
+import { loginFindings, openRoles, refusalOf, refused } from "./refusals";
 
 export interface LoginGrant {
   readonly pair: Pair;
@@ -50,12 +50,13 @@ export class ExistingLogins {
       const database = await findExistingDatabase(session, this.driver, pair.database);
       const role = await findExistingRole(session, pair);
       const refusal = this.#unlisted(pair) ?? (database ? refusalOf(pair, database, role) : notFound());
+      const open = role === undefined ? [] : openRoles(pair.role, role).map(({ name }) => name);
       return {
         databaseExists: database !== undefined,
         roleExists: role !== undefined,
-        roleCanLogin: role?.canLogin === true,
-        roleHasSessions: role?.hasSessions === true,
-        disableSql: disableStatements(pair.role),
+        roleCanLogin: role?.reached[0]?.canLogin === true,
+        openRoles: open,
+        disableSql: open.map(disableStatements).join("; "),
         enableSql: sql`ALTER ROLE ${identifier(pair.role)} LOGIN`,
         refusal: refusal?.message ?? "",
       };
@@ -84,8 +85,8 @@ export class ExistingLogins {
       await this.#repeat(session, grant);
     } else if (role !== undefined && old !== undefined && old.record.isTrial !== true) {
       await this.#replace(session, grant, old);
-      const finding = loginFinding(pair.role, role);
-      if (finding !== undefined) warnCaller(`every login has ${finding.description}. ${finding.remedy}`);
+      for (const { description, remedy } of loginFindings(pair.role, role))
+        warnCaller(`every login has ${description}. ${remedy}`);
     } else {
       const refusal = refusalOf(pair, database, role);
       if (refusal !== undefined) throw refusal;

@@ -70,20 +70,33 @@ export function roleFindings(name: string, role: ExistingRole): Extra[] {
         ? "Give the application's objects to another role, and name that role"
         : `To change the role, have a superuser run \`${statement}\``,
   }));
-  const login = loginFinding(name, role);
-  return login === undefined ? powers : [...powers, login];
+  return [...powers, ...loginFindings(name, role)];
 }
 
-/** Any login that acts as the role can set the role's password, which then outlives that login. */
-export function loginFinding(name: string, { canLogin, hasSessions }: ExistingRole): Extra | undefined {
-  if (!canLogin && !hasSessions) return undefined;
-  const fact = canLogin ? "can still log in" : "still has sessions of its own";
-  return {
-    kind: "roleLogin",
-    name,
-    description: `the right to set the password of role ${quote(name)}, which ${fact}`,
-    remedy: `Once nothing logs in as that role, run \`${disableStatements(name)}\` as the administrator`,
-  };
+/**
+ * The roles that can log in or have sessions. Any login that acts as the existing role can set their passwords, which then
+ * outlive that login. A group with a power is left out, because the advice for it is to end the membership.
+ */
+export function openRoles(name: string, { reached }: ExistingRole): ReachedRole[] {
+  return reached.filter(
+    (each) => (each.canLogin || each.hasSessions) && (each.through === undefined || !powerOf(name, each)),
+  );
+}
+
+export function loginFindings(existing: string, role: ExistingRole): Extra[] {
+  return openRoles(existing, role).map(({ name, canLogin, through }) => {
+    const fact = canLogin ? "can still log in" : "still has sessions of its own";
+    const run = `Once nothing logs in as that role, run \`${disableStatements(name)}\``;
+    return {
+      kind: "roleLogin",
+      name,
+      description: `the right to set the password of role ${quote(name)}, which ${fact}`,
+      remedy:
+        through === undefined
+          ? `${run} as the administrator`
+          : `${run} as a superuser. Or end the membership of ${quote(existing)} in it, and give it a new password`,
+    };
+  });
 }
 
 /** One for each statement. A role that nothing can change has only that one. */

@@ -17,6 +17,7 @@ export function openRoleFinder(ctx: RunContext, access: AccessOutputs): FindOpen
   return async () => {
     if (storeScope.getStore()?.isGone === true) return undefined;
     const found = await inspectExistingRole(ctx, { driver, database, role }, { limitSeconds });
-    return found.roleCanLogin || found.roleHasSessions ? { role, sql: found.disableSql } : undefined;
+    const [open] = found.openRoles;
+    return open === undefined ? undefined : { role: open, sql: found.disableSql };
   };
 }

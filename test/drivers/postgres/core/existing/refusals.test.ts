@@ -6,6 +6,8 @@ const pair = { database: "pages", role: "wiki" };
 const itself: ReachedRole = {
   name: "wiki",
   attributes: [],
+  canLogin: false,
+  hasSessions: false,
   isAdministrator: false,
   isOurs: false,
   through: undefined,
@@ -17,8 +19,6 @@ const group = (name: string, facts: Partial<ReachedRole> = {}, role = name): Rea
   ...facts,
 });
 const roleWith = (...reached: ReachedRole[]): ExistingRole => ({
-  canLogin: false,
-  hasSessions: false,
   canConnect: true,
   reached,
 });
@@ -120,13 +120,33 @@ describe("the findings about an existing role", () => {
     ]);
   });
 
+  it("include the login of a group, unless the advice for that group is to leave it", () => {
+    const open = { canLogin: true };
+    const role = roleWith(
+      { ...itself, ...open, attributes: ["CREATEROLE"] },
+      group("migrator", open),
+      group("manager", { ...open, isAdministrator: true }),
+      group("staff"),
+    );
+    const logins = roleFindings("wiki", role).filter(({ kind }) => kind === "roleLogin");
+    assert.deepEqual(
+      logins.map(({ name }) => name),
+      ["wiki", "migrator"],
+    );
+    assert.match(logins[0]?.remedy ?? "", /as the administrator$/);
+    assert.match(
+      logins[1]?.remedy ?? "",
+      /`ALTER ROLE "migrator" NOLOGIN;.* as a superuser\. Or end the membership of "wiki"/,
+    );
+  });
+
   it("include its own login until that is disabled and has no sessions", () => {
     assert.deepEqual(roleFindings("wiki", roleWith(itself)), []);
     for (const [facts, expected] of [
       [{ canLogin: true }, /"wiki", which can still log in$/],
       [{ hasSessions: true }, /"wiki", which still has sessions/],
     ] as const) {
-      const [finding] = roleFindings("wiki", { ...roleWith(itself), ...facts });
+      const [finding] = roleFindings("wiki", roleWith({ ...itself, ...facts }));
       assert.equal(finding?.kind, "roleLogin");
       assert.match(finding.description, expected);
       assert.match(

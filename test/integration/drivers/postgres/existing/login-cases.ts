@@ -206,6 +206,27 @@ export function describeLogins(current: () => ExistingServer): void {
       assert.equal(await pg.value(kept, "TABLE pages"), "home");
     });
 
+    it("reports a group of the role that can log in, because a login can set its password too", async () => {
+      const app = await pg.application();
+      const group = `${app.user}_group`;
+      await pg.superuser.query(`CREATE ROLE ${group} LOGIN ROLE ${app.user}; ALTER ROLE ${app.user} NOLOGIN`);
+      const leaked = await pg.grant(app);
+      await run(leaked, `SET ROLE ${group}; ALTER ROLE ${group} PASSWORD 'kept'`);
+      const next = await pg.rotate(app, leaked);
+      await pg.revoke(leaked);
+      const kept = { ...app, database: "postgres", user: group, password: "kept" };
+      assert.equal(await pg.value(kept, "SELECT current_user"), group);
+      const { openRoles, disableSql } = await pg.driver.existing.inspect({
+        database: app.database,
+        role: app.user,
+      });
+      assert.deepEqual([openRoles, sqlIn((await findings(next))[0]?.remedy)], [[group], disableSql]);
+
+      await pg.superuser.query(disableSql);
+      assert.equal(await pg.superuser.errorCodeOf(kept), "28000");
+      assert.equal(await pg.value(next, "TABLE pages"), "home");
+    });
+
     it("goes on after the role has become too powerful, and the findings change only the role", async () => {
       const app = await pg.application();
       const old = await pg.grant(app);
