@@ -124,7 +124,7 @@ describe("docs/delete-retained-data.md, on MinIO and PostgreSQL with a simulated
       /\/reports\/reports-photos +other stack/,
     );
     const asAdministrator = { ...postgres.environment, ...administrator, PGDATABASE: "postgres" };
-    const { PGUSER: login = "" } = await secret("reports-orders");
+    const { PGUSER: login = "", PGDATABASE = "" } = await secret("reports-orders");
     const reach = JSON.stringify(await queryAs(asAdministrator, filled(page.blocks("sql")[0] ?? "")));
     assert.ok(reach.includes(login) && !reach.includes((await secret("prod-orders"))["PGUSER"] ?? ""), reach);
 
@@ -135,8 +135,8 @@ describe("docs/delete-retained-data.md, on MinIO and PostgreSQL with a simulated
     assert.deepEqual([refused.status, refused.output.includes(login)], ["failed", true], refused.output);
     assert.equal((await queryAs(await secret("reports-orders"), "TABLE items")).length, 1);
     await queryAs(
-      asAdministrator,
-      (/`(DROP ROLE .*?)`/.exec(page.text)?.[1] ?? "").replace("<login>", login),
+      { ...asAdministrator, PGDATABASE },
+      (/`(REASSIGN OWNED .*?)`/.exec(page.text)?.[1] ?? "").replaceAll("<login>", login),
     );
     await succeed(cleanup, allowing, destroy);
 
