@@ -32,6 +32,9 @@ export interface TokenOutputs {
 
 const expirationSeconds = 3600;
 
+/** Shared, because each output costs memory. */
+const none = pulumi.output<never[]>([]);
+
 /**
  * What a Pod needs besides the Secret. Both lists are empty unless the credentials are a role.
  *
@@ -42,7 +45,7 @@ export function tokenOutputs(
   secretName: pulumi.Output<string>,
   credentials?: pulumi.Output<Credentials>,
 ): TokenOutputs {
-  if (credentials === undefined) return { volumes: pulumi.output([]), volumeMounts: pulumi.output([]) };
+  if (credentials === undefined) return { volumes: none, volumeMounts: none };
   const identity = pulumi.unsecret(credentials.apply((known) => known.webIdentity));
   const tokens = pulumi.all([secretName, identity]).apply(([secret, known]) => {
     if (known === undefined) return [];

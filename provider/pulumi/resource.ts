@@ -3,6 +3,7 @@ import "./supported-node";
 import { ProgramError } from "./program-error";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { conflictInput } from "./cluster-conflict";
+import { secretOf } from "./derive";
 import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately, providerSource } from "./internal-properties";
@@ -105,7 +106,13 @@ export abstract class DynamicResource extends pulumi.CustomResource {
    * when an unknown input of another resource turns out to be secret.
    */
   protected markSecret(...outputs: string[]): void {
-    for (const name of outputs) Reflect.set(this, name, pulumi.secret(Reflect.get(this, name)));
+    if (!pulumi.runtime.isDryRun()) return;
+    for (const name of outputs.filter((each) => each in this)) {
+      const output: unknown = Reflect.get(this, name);
+      // Most outputs are never read.
+      let marked: unknown;
+      Object.defineProperty(this, name, { get: () => (marked ??= secretOf(output)) });
+    }
   }
 }
 
