@@ -1,5 +1,6 @@
 // The existing role that a database login acts as.
 import { existingRoleParameter } from "../../../contracts/postgres-parameters";
+import { hasTrait } from "../../../contracts/traits";
 import { storeScope } from "../../../driver/call/store-scope";
 import type { FindOpenRole } from "../../../keys/open-role";
 import type { RunContext } from "../../../run/context";
@@ -12,7 +13,7 @@ const limitSeconds = 30;
 /** `undefined` for an account that does not act as an existing role. */
 export function openRoleFinder(ctx: RunContext, access: AccessOutputs): FindOpenRole | undefined {
   const { driver, bucketId: database, parameters } = access;
-  const role = driver.contract === "deployment.v1alpha1" ? parameters?.[existingRoleParameter] : undefined;
+  const role = hasTrait(driver, "hasLogins") ? parameters?.[existingRoleParameter] : undefined;
   if (role === undefined) return undefined;
   return async () => {
     if (storeScope.getStore()?.isGone === true) return undefined;

@@ -44,14 +44,14 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
       };
     },
     update: (_id, olds, news) => apply(news, olds["__inputs"]),
-    async read(_id, olds) {
-      if (isProvider(olds)) return { inputs: {}, outputs: olds };
+    async read(id, olds) {
+      if (isProvider(olds)) return { id, inputs: {}, outputs: olds };
       const live = await (
         await clusters.connect({})
       )
         .get(kindOf(olds), (olds as KubernetesObject).metadata)
         .catch(unlessUnserved);
-      return live && { inputs: {}, outputs: wire({ ...live, __inputs: olds["__inputs"] }) };
+      return live && { id, inputs: {}, outputs: wire({ ...live, __inputs: olds["__inputs"] }) };
     },
     async delete(outputs, id = "") {
       if (isProvider(outputs)) return;
