@@ -12,7 +12,9 @@ module.exports = (options, nextCall) => {
     start(metadata, _listener, next) {
       next(metadata, {
         onReceiveStatus(status, forward) {
-          const isChange = !/\/((Driver)?Get|List|Inspect)/.test(options.method_definition.path);
+          const isChange = !/\/((Driver)?Get|DriverGenerate|List|Inspect)/.test(
+            options.method_definition.path,
+          );
           changes.set(file, (changes.get(file) ?? 0) + (isChange ? 1 : 0));
           if (changes.get(file) < Number(limit)) forward(status);
           else fs.writeFileSync(file, "");

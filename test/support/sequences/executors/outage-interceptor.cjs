@@ -9,7 +9,7 @@ module.exports = (options, nextCall) => {
   const outage = process.env.SEQUENCES_OUTAGE;
   const { at, losesReply } = JSON.parse(outage);
   if (counted.outage !== outage) counted = { outage, changes: 0 };
-  const isChange = !/\/((Driver)?Get|List|Inspect)/.test(options.method_definition.path);
+  const isChange = !/\/((Driver)?Get|DriverGenerate|List|Inspect)/.test(options.method_definition.path);
   if (isChange) counted.changes += 1;
   if (counted.changes < at) return new InterceptingCall(nextCall(options));
   const failure = {
