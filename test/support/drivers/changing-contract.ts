@@ -36,6 +36,7 @@ export function testV1alpha2(backend: Backend, directions: readonly (readonly [f
         },
       ];
       await up(from, program(1));
+      assert.deepEqual((await store().buckets()).toSorted(), ["archive", "photos"]);
       await store().seed("photos");
       const [before, old, reader] = [await secrets(), await keyOf("photos"), await keyOf("reader")];
 

@@ -46,7 +46,8 @@ describe("the extension with contract cosi.v1alpha2, on MinIO", () => {
   });
 
   it("grants a role to a ServiceAccount", async () => {
-    await up(contract, [app("photos", { serviceAccountName: "web" })]);
+    await up(contract, [app("photos", { serviceAccountName: "web", settings: { emptyOnDelete: true } })]);
+    await store().seed("photos");
     const { AWS_ROLE_ARN = "" } = (await secrets()).get("staging/photos") ?? {};
     const session = await store().openSession(AWS_ROLE_ARN, "staging/web");
     assert.ok((await store().rights(session ?? assert.fail("no session"), "photos")).includes("write"));
