@@ -157,7 +157,10 @@ export interface UserStore {
   setRecord(user: string, record: Tags): Promise<void>;
   /** Sets the user's permissions, creates a key and revokes all earlier keys, except with `keepsKeys`. */
   issueKey(user: string, access: Access): Promise<AccessKey>;
-  /** Reads the keys of a user whose grant is complete. Returns undefined if it has no key, or is enabled and has no rights. */
+  /**
+   * Reads the keys of a user whose grant is complete. Returns undefined if it has no key, or is enabled and has no rights.
+   * Any policy or group that the driver did not give it counts as a right, and so does a denied listing of those.
+   */
   grantedKeys(user: string): Promise<GrantedKeys | undefined>;
   /** Revokes all keys of a user, and keeps its record where that is not part of a key. */
   revokeKeys(user: string): Promise<void>;

@@ -10,6 +10,11 @@ export function keyIdsIn(info: unknown, uid: string): string[] {
     .map((key) => stringMember(key, "access_key"));
 }
 
+/** The user's flags that give it every right on all buckets. Ceph 16 returns them as strings. */
+export function flagsIn(info: unknown): string[] {
+  return ["admin", "system"].filter((flag) => String(member(info, flag)) === "true");
+}
+
 /** @param keyId - the key that the driver issued. */
 export function userExtras(info: unknown, uid: string, keyId: string): Extra[] {
   const ids = keyIdsIn(info, uid);
@@ -23,8 +28,6 @@ export function userExtras(info: unknown, uid: string, keyId: string): Extra[] {
     description,
     remedy: `run ${step}`,
   });
-  // Ceph 16 returns the flags as strings.
-  const flags = ["admin", "system"].filter((flag) => String(member(info, flag)) === "true");
   const bucketLimits = Number(member(info, "max_buckets")) >= 0 ? ["max-buckets"] : [];
   return [
     ...otherIds.map((id) =>
@@ -51,7 +54,7 @@ export function userExtras(info: unknown, uid: string, keyId: string): Extra[] {
         command`radosgw-admin caps rm --uid=${uid} --caps=${`${type}=*`}`,
       ),
     ),
-    ...flags.map((flag) =>
+    ...flagsIn(info).map((flag) =>
       extra(
         "right",
         flag,

@@ -10,6 +10,7 @@ import { type Candidate, userWith } from "../holder-index";
 import { UNLISTED_ROLES, aclGrants, indexOfListed } from "../holder-searches";
 import { decodeRecord } from "../record-text";
 import type { CephApi } from "./api";
+import { flagsIn } from "./extras";
 import type { CephUsers } from "./users";
 
 /** A Ceph user has the rights of its policies. The bucket's owner, and a user with the flag admin or system, have all. */
@@ -18,8 +19,7 @@ export function cephReach({ s3 }: Store, api: CephApi, users: CephUsers, listing
   async function readUser(user: string, uid: string): Promise<Candidate | undefined> {
     const info = await unlessGone(api.call("GET", "user", { uid }));
     if (info === undefined || Boolean(member(info, "suspended"))) return undefined;
-    // Releases differ in whether a flag is a boolean or a text.
-    const flag = ["admin", "system"].find((name) => String(member(info, name)) === "true");
+    const [flag] = flagsIn(info);
     if (flag !== undefined)
       return { buckets: undefined, on: () => ({ id: user, source: `the flag ${flag}`, permissions }) };
     return userWith(user, decodeRecord(stringMember(info, "display_name")), await users.policiesOf(uid));

@@ -13,7 +13,7 @@ import { inlinePolicy } from "../iam/extras";
 import { comparePolicy, mayAllow, narrowedPolicy, statementsIn, unreadable } from "../policy-comparison";
 import { decodeRecord, encodeRecord } from "../record-text";
 import type { CephApi } from "./api";
-import { keyIdsIn, userExtras } from "./extras";
+import { flagsIn, keyIdsIn, userExtras } from "./extras";
 import { cephPolicy } from "./policy";
 import { putTenantPolicy, tenantPolicies } from "./tenant-policy";
 
@@ -74,7 +74,8 @@ export class CephUsers implements UserStore {
     const isGranted =
       Boolean(member(info, "suspended")) ||
       hasInactiveKey(info) ||
-      mayAllow(...(await this.policiesOf(uid)).values());
+      flagsIn(info).length > 0 ||
+      [...(await this.policiesOf(uid))].some(([name, policy]) => name !== POLICY_NAME || mayAllow(policy));
     const ids = keyIdsIn(info, uid);
     // Ceph lists keys by ID, so nothing shows which of several is the granted one.
     return isGranted ? { ids, readable: ids.length === 1 ? readable : undefined } : undefined;

@@ -127,8 +127,29 @@ export class IamUsers implements UserStore {
     const keys = await this.#forExistingUser(user, () => this.#keys(user));
     if (keys.length === 0) return undefined;
     const isGranted =
-      keys.some(({ Status }) => Status === "Inactive") || mayAllow(await this.policyOf(user, POLICY_NAME));
+      keys.some(({ Status }) => Status === "Inactive") ||
+      mayAllow(await this.policyOf(user, POLICY_NAME)) ||
+      (await this.#mayHaveOtherRights(user));
     return isGranted ? { ids: keys.flatMap(({ AccessKeyId: id }) => id ?? []) } : undefined;
+  }
+
+  /** A grant writes the policy before the key, so a denied listing never keeps an interrupted grant from completing. */
+  async #mayHaveOtherRights(user: string): Promise<boolean> {
+    const { iam } = this.store;
+    const listings = [
+      async () => ((await this.policyNames(user)) ?? []).filter((name) => name !== POLICY_NAME),
+      async () => attachedPolicies(iam, user).find(""),
+      async () => groups(iam, user).find(""),
+    ];
+    for (const list of listings) {
+      try {
+        if ((await this.#forExistingUser<readonly unknown[]>(user, list)).length > 0) return true;
+      } catch (error) {
+        if (kindOf(error) === "permission-denied") return true;
+        if (!isUnsupported(error)) throw error;
+      }
+    }
+    return false;
   }
 
   async #requireRoomForKey(user: string): Promise<void> {

@@ -36,7 +36,7 @@ import { TaggedBuckets } from "../tagged-buckets";
 import { userIntents } from "../user-intents";
 import { type MinioApi, isUnknownRoute } from "./api";
 import { encryptBody } from "./encryption";
-import { MinioExtras } from "./extras";
+import { MinioExtras, groupsIn } from "./extras";
 import { minioListing } from "./listing";
 import {
   CHANGE_OWN_SECRET,
@@ -209,7 +209,10 @@ class MinioUsers implements UserStore {
     const info = await this.#infoOf(user);
     if (info === undefined) return undefined;
     const isGranted =
-      member(info, "status") === "disabled" || mayAllow(...(await this.#attachedTo(info)).values());
+      member(info, "status") === "disabled" ||
+      groupsIn(info).length > 0 ||
+      policyNamesIn(info).some((name) => name !== this.#policyName(user)) ||
+      mayAllow(...(await this.#attachedTo(info)).values());
     return isGranted ? { ids: [plainUserName(user)] } : undefined;
   }
 

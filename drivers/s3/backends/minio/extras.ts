@@ -6,6 +6,11 @@ import { list, member, members, stringMember } from "../admin-api";
 import type { MinioApi } from "./api";
 import { decryptBody, plainLength } from "./encryption";
 
+/** @param info - the response to `user-info`. */
+export function groupsIn(info: unknown): string[] {
+  return list(member(info, "memberOf") ?? []).map(String);
+}
+
 /** Finds the groups and the service accounts of MinIO users. */
 export class MinioExtras {
   #listing: { readonly searchId: string; readonly byUser: Promise<Map<string, unknown>> } | undefined;
@@ -33,10 +38,7 @@ export class MinioExtras {
       {
         subject: "groups",
         permission: "admin:GetUser",
-        find: () =>
-          list(member(info, "memberOf") ?? [])
-            .map(String)
-            .map(group),
+        find: () => groupsIn(info).map(group),
       },
       {
         subject: "service accounts",
