@@ -59,6 +59,14 @@ import { quote } from "../../common/text";
 /** The store may have created the bucket despite these errors. */
 const OUTCOME_UNKNOWN: readonly ErrorKind[] = ["unavailable", "aborted", "internal"];
 
+/** What a caller forbids a delete to do. */
+export interface DeleteLimits {
+  /** Gets the record under the bucket's lock, and throws to keep the bucket. */
+  readonly check?: RecordCheck;
+  /** The bucket is not emptied, whatever its record says. */
+  readonly keepsObjects?: boolean;
+}
+
 /**
  * Creates and deletes buckets.
  *
@@ -109,12 +117,11 @@ export class Buckets {
    * without records, deletes any bucket that is empty.
    *
    * @param owner - the `bucketOwner` in the request. Its access is revoked even if the bucket no longer exists.
-   * @param check - gets the record under the bucket's lock, and throws to keep the bucket.
    * @throws DriverError `failed-precondition`, without changing anything, if the bucket is foreign or not empty;
    * `aborted` if it is still being emptied; the job's error, such as `permission-denied` for a locked object.
    */
-  async delete(id: string, owner?: string, check?: RecordCheck): Promise<void> {
-    const emptying = await this.beginDelete(id, owner, check);
+  async delete(id: string, owner?: string, limits?: DeleteLimits): Promise<void> {
+    const emptying = await this.beginDelete(id, owner, limits);
     await emptying?.finished();
   }
 
@@ -123,9 +130,9 @@ export class Buckets {
    *
    * @returns the job that empties and deletes the bucket, or undefined if it is already deleted.
    */
-  async beginDelete(id: string, owner?: string, check?: RecordCheck): Promise<Emptying | undefined> {
+  async beginDelete(id: string, owner?: string, limits?: DeleteLimits): Promise<Emptying | undefined> {
     if (!canBeBucket(id)) return undefined;
-    return this.inOrder(id, async () => this.emptyings.find(id) ?? (await this.#delete(id, owner, check)));
+    return this.inOrder(id, async () => this.emptyings.find(id) ?? (await this.#delete(id, owner, limits)));
   }
 
   /**
@@ -410,7 +417,11 @@ export class Buckets {
   }
 
   /** Deletes the bucket, or starts the job that empties it first. */
-  async #delete(id: string, owner: string | undefined, check?: RecordCheck): Promise<Emptying | undefined> {
+  async #delete(
+    id: string,
+    owner: string | undefined,
+    { check, keepsObjects = false }: DeleteLimits = {},
+  ): Promise<Emptying | undefined> {
     const tags = await this.backend.buckets.recordOf(id);
     if (tags === undefined) {
       if (owner) await this.backend.owners?.revoke(owner, id);
@@ -455,14 +466,15 @@ export class Buckets {
       );
     }
     const guard = OwnerGuard.current();
-    const empties = emptiesOnDelete(tags) && !guard.keepsObjects;
+    const empties = emptiesOnDelete(tags) && !keepsObjects && !guard.keepsObjects;
     await guard.requireDeletable(id, tags[TAG.policy], () => this.hasContents(id));
     const user = userIn(tags);
     if (!empties) {
       await this.#deleteEmpty(id, user, {
         reason: "NotEmpty",
-        advice:
-          "to delete the data, apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again",
+        advice: keepsObjects
+          ? "the request does not have emptyOnDelete=true; to delete the data, remove the objects in the store"
+          : "to delete the data, apply the setting emptyOnDelete in an update or remove the objects in the store, then delete again",
       });
       return undefined;
     }

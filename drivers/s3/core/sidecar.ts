@@ -1,3 +1,4 @@
+import { rightsParameters } from "../../../provider/contracts/extension/key-rights";
 import type { AccountChecks } from "../../common/account-service";
 import { DriverError } from "../../common/driver-error";
 import { quote } from "../../common/text";
@@ -5,14 +6,7 @@ import type { Accounts, Grant } from "./accounts";
 import type { Backend } from "./backend";
 import type { Buckets } from "./buckets";
 import { REMEMBERED_MS } from "./kept-keys";
-import {
-  type Parameters,
-  accessIdentity,
-  bucketIdentity,
-  formatParameters,
-  ownerIn,
-  parseAccessRecord,
-} from "./parameters";
+import { type Parameters, bucketIdentity, formatParameters, ownerIn, parseAccessRecord } from "./parameters";
 import { RecentValues } from "./stale-reads";
 import { type RecordCheck, type Tags, TAG, userIn } from "./tags";
 
@@ -74,10 +68,16 @@ export class Sidecar {
     this.#unfinished.delete(bucket);
   }
 
-  /** Like `Buckets.delete`, but keeps a bucket that has an owner or was created with other parameters. */
+  /**
+   * Like `Buckets.delete`, but keeps a bucket that has an owner or lacks a parameter of the request. A static Bucket need
+   * not repeat the recorded parameters, so those alone never allow the deletion of an object.
+   */
   async delete(bucket: string, parameters: Parameters): Promise<void> {
     const { buckets } = await this.connect();
-    await buckets.delete(bucket, ownerIn(parameters), removalCheck("Bucket", bucketIdentity(parameters)));
+    await buckets.delete(bucket, ownerIn(parameters), {
+      check: removalCheck("Bucket", parameters, [...bucketIdentity(parameters).keys()]),
+      keepsObjects: parameters.get("emptyOnDelete") !== "true",
+    });
   }
 
   /** See `Accounts.grantOnce`. */
@@ -97,10 +97,10 @@ export class Sidecar {
     parameters: Parameters,
   ): Promise<void> {
     const { accounts } = await this.connect();
-    const expected = new Map(account === undefined ? [] : accessIdentity(parameters));
-    // The request of the grant may have lowered this mode.
-    if (expected.get("accessMode") === "rw") expected.delete("accessMode");
-    await accounts.revoke(bucket, accountId, account, removalCheck("BucketAccess", expected));
+    // The request of the grant may have lowered the mode rw, which is the default.
+    const mode = (parameters.get("accessMode") ?? "rw") === "rw" ? [] : ["accessMode"];
+    const keys = account === undefined ? [] : [...mode, ...rightsParameters];
+    await accounts.revoke(bucket, accountId, account, removalCheck("BucketAccess", parameters, keys));
   }
 
   /** True for the record that a finished create with these parameters has written. */
@@ -117,8 +117,8 @@ function requireFree(record: Tags): void {
   if (TAG.owner in record) throw new DriverError("already-exists", OWNED, { advice: "use another name" });
 }
 
-/** @param expected - only these parameters are compared, because a static Bucket need not have any. */
-function removalCheck(kind: string, expected: Parameters): RecordCheck {
+/** @param keys - the parameters in which the request and the record must agree. */
+function removalCheck(kind: string, parameters: Parameters, keys: readonly string[]): RecordCheck {
   const rejection = (problem: string) =>
     new DriverError("failed-precondition", `${problem}, so it was kept`, {
       advice: `to delete only the ${kind} object, remove its finalizer`,
@@ -128,9 +128,14 @@ function removalCheck(kind: string, expected: Parameters): RecordCheck {
     // The shared checks decide about a bucket or user without a record.
     if (line === undefined) return;
     const recorded = parseAccessRecord(line);
-    for (const [key, value] of expected)
-      if (recorded.get(key) !== value)
-        throw rejection(`it was not created with the parameter ${key}=${quote(value)}`);
+    const key = keys.find((name) => recorded.get(name) !== parameters.get(name));
+    if (key === undefined) return;
+    const value = parameters.get(key);
+    throw rejection(
+      value === undefined
+        ? `it was created with the parameter ${key}, which the request does not have`
+        : `it was not created with the parameter ${key}=${quote(value)}`,
+    );
   };
 }
 

@@ -12,6 +12,7 @@ import { isRead } from "../../drivers/s3/support/fake-store";
 import { Mode, V1alpha2Client } from "../../drivers/s3/support/v1alpha2-client";
 import { disable, removeKey, removeRights, swapRights } from "../../support/stores/account-changes";
 import { deleteLeftoverUsers } from "../../support/stores/leftover-users";
+import { otherWaysToRead } from "../../support/stores/other-rights";
 import { assertDenied, assertWorks, inventory, objectPermissions } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
 import { type Grant, type StoreDriver, startStoreDriver } from "../../support/stores/store-driver";
@@ -155,6 +156,19 @@ for (const name of STORE_NAMES) {
       });
     }
 
+    // Garage has no policies, and SeaweedFS 4.18 keeps the record in the driver's policy.
+    if (name !== "garage" && name !== "seaweedfs-4.18")
+      it("keeps the key of an account whose rights an administrator has given in another way [OS2-045]", async () => {
+        for (const [way, allow] of otherWaysToRead(store, name)) {
+          const key = await grant("shared", `ba-${way}`);
+          await removeRights(store, key);
+          const undo = await allow(key);
+          await repeat(key, `ba-${way}`);
+          assert.deepEqual(await objectPermissions(key), ["list", "get"], way);
+          await undo();
+        }
+      });
+
     it("does not create a lost bucket again while an account names it [OS2-045]", async () => {
       await sidecar.provision("bc-lost");
       await grant("bc-lost", "ba-lost");
@@ -218,6 +232,29 @@ for (const name of STORE_NAMES) {
       }
       assert.deepEqual(await inventory(admin), before);
       for (const key of [owned, ofOtherBucket]) await assertWorks(key);
+    });
+
+    it("deletes no object for a request without emptyOnDelete, and no account for one without its prefix [OS2-054]", async () => {
+      const parameters = { emptyOnDelete: "true" };
+      await sidecar.provision("bc-full", parameters);
+      const object = { Bucket: "bc-full", Key: "kept" };
+      const s3 = s3Client(await grant("bc-full", "ba-full"));
+      await s3.putObject({ ...object, Body: "kept" });
+      await refusal(sidecar.provision("bc-full"), status.ALREADY_EXISTS);
+      const { details } = await refusal(sidecar.delete("bc-full"), status.FAILED_PRECONDITION);
+      assert.match(details, /not empty.*request does not have emptyOnDelete=true/);
+      await s3.headObject(object);
+
+      // Garage has no prefixes.
+      if (name !== "garage" && name !== "seaweedfs-4.18") {
+        await grant("bc-full", "ba-prefix", sidecar, { prefix: "a/" });
+        await refusal(grant("bc-full", "ba-prefix"), status.ALREADY_EXISTS);
+        await refusal(sidecar.revoke("bc-full", "ba-prefix"), status.FAILED_PRECONDITION);
+        await sidecar.revoke("bc-full", "ba-prefix", { prefix: "a/" });
+      }
+      await sidecar.revoke("bc-full", "ba-full");
+      await sidecar.delete("bc-full", parameters);
+      assert.ok(!(await admin.buckets()).includes("bc-full"));
     });
 
     it("replaces the key when a stack repeats its grant, and lets the stack remove what it owns", async () => {

@@ -31,7 +31,7 @@ class FakeCore {
           if (this.failsToCreate) throw new Error("interrupted");
           this.done.push(["create", name]);
         },
-        delete: (id, user, check) => this.#after(check, "delete", id, user),
+        delete: (id, user, limits) => this.#after(limits?.check, "delete", id, user, limits?.keepsObjects),
       },
       accounts: {
         grantOnce: async (bucket, account, _parameters, check) => {
@@ -175,11 +175,32 @@ describe("the rules for the sidecar of cosi.v1alpha2:", () => {
       core.record = record;
       const deletion = core.sidecar.delete("photos", map({ ...parameters, bucketOwner: "alice" }));
       await (passes ? deletion : assert.rejects(deletion, kept("Bucket")));
-      assert.deepEqual(core.done, passes ? [["delete", "photos", "alice"]] : []);
+      assert.deepEqual(core.done, passes ? [["delete", "photos", "alice", true]] : []);
     });
   }
 
+  it("a delete may empty a bucket only if its own request allows that [OS2-054]", async () => {
+    for (const [line, parameters, keepsObjects] of [
+      ["emptyOnDelete=true", {}, true],
+      ["emptyOnDelete=false", { emptyOnDelete: "false" }, true],
+      ["emptyOnDelete=true", { emptyOnDelete: "true" }, false],
+    ] as const) {
+      core.record = recorded(line);
+      await core.sidecar.delete("photos", map(parameters));
+      assert.deepEqual(core.done.at(-1), ["delete", "photos", undefined, keepsObjects]);
+    }
+  });
+
+  it("a rejected revoke names the parameter that differs", async () => {
+    core.record = recorded("prefix=a/");
+    const revoke = (parameters: Params) => core.sidecar.revoke("photos", "user", "app", map(parameters));
+    await assert.rejects(revoke({}), /created with the parameter prefix, which the request does not have/);
+    await assert.rejects(revoke({ prefix: "b/" }), /not created with the parameter prefix="b\/"/);
+  });
+
   for (const [what, record, account, parameters, passes] of [
+    ["a default mode that the grant has lowered", recorded("accessMode=wo"), "app", {}, true],
+    ["an ID of cosi.v1alpha1 and fewer parameters", recorded("prefix=a/"), undefined, {}, true],
     [
       "the same parameters",
       recorded("accessMode=ro deletePrefixes=a/:b/"),
@@ -189,6 +210,7 @@ describe("the rules for the sidecar of cosi.v1alpha2:", () => {
     ],
     ["a mode that the grant has lowered", recorded("accessMode=ro"), "app", { accessMode: "rw" }, true],
     ["an ID of cosi.v1alpha1 and other parameters", recorded(), undefined, { accessMode: "ro" }, true],
+    ["fewer parameters", recorded("prefix=a/"), "app", {}, false],
     ["another mode", recorded(), "app", { accessMode: "ro" }, false],
     ["another prefix", recorded("prefix=a/"), "app", { accessMode: "rw", prefix: "b/" }, false],
     ["an owner", owned, undefined, {}, false],
