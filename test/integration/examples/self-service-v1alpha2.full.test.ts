@@ -4,6 +4,7 @@ import type { KubernetesClient } from "../../../provider/kubernetes/client";
 import { pathOf, secretKind, type KubernetesObject } from "../../../provider/kubernetes/object";
 import { until } from "../../../tools/load/traffic";
 import { s3Client } from "../../../tools/local/stores/clients";
+import { garageCall } from "../../../tools/local/stores/garage";
 import { provideTool } from "../../../tools/toolchain/toolchain";
 import { Page } from "../../support/docs/page";
 import { SelfService } from "../../support/examples/self-service";
@@ -49,6 +50,9 @@ describe("examples/self-service on Garage and COSI v1alpha2", function () {
     const spec = { bucketAccessClassName, protocol: "S3", bucketClaims };
     await asMail.create(kinds.access, { metadata: inMail(name), spec });
     await installation.ready(kinds.access, inMail(name));
+    return keyOf(name);
+  }
+  async function keyOf(name: string): Promise<Key> {
     const data = await env.secret("mail", name);
     return {
       bucket: text(data, "BUCKET_NAME"),
@@ -113,6 +117,14 @@ describe("examples/self-service on Garage and COSI v1alpha2", function () {
     await platform.succeed(["up", "--yes"]);
     const limited = await env.client.get(kinds.bucketClass, { name: "limited" });
     assert.equal(text(limited, "spec", "parameters", "maxSize"), "20Gi");
+    assert.equal(await read(reader, "log"), "line");
+  });
+
+  it("replaces a key that was deleted in the store when the sidecar starts, as the guide warns [OS2-045]", async () => {
+    await garageCall(env.garage, `DeleteKey?id=${reader.accessKeyId}`);
+    await installation.restartSidecar();
+    await until("a new key", async () => (await keyOf("reader")).accessKeyId !== reader.accessKeyId);
+    reader = await keyOf("reader");
     assert.equal(await read(reader, "log"), "line");
   });
 
