@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
-import { secretKind, serviceAccountKind } from "../../../../provider/kubernetes/object";
+import { deploymentKind, secretKind, serviceAccountKind } from "../../../../provider/kubernetes/object";
 import * as v1alpha1 from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import {
   apiVersion,
@@ -42,6 +42,7 @@ const accesses = {
   plain: "",
   adopted: 'adopt: true, secretName: "adopted-app"',
 };
+const withRemoved = { ...accesses, removed: "" };
 const overlapping = (trigger: number, hours: number) =>
   app("photos", `rotation: { trigger: ${trigger}, overlapHours: ${hours} }`);
 const needsRefresh = /\[(UnusableCrd|ObjectMissing)\].*pulumi up --refresh/;
@@ -136,7 +137,7 @@ describe("a cluster's move to COSI v1alpha2 by the manual's steps, with stand-in
         protocol: "S3",
       },
     });
-    claims.source = claim(accesses);
+    claims.source = claim(withRemoved);
     await claims.run("succeeded");
     waiting = await Team.deploy("waiting", overlapping(1, 24));
     waiting.source = overlapping(2, 24);
@@ -166,6 +167,15 @@ describe("a cluster's move to COSI v1alpha2 by the manual's steps, with stand-in
     await env.client.patch(v1alpha1.bucketKind, bucket, { spec: { deletionPolicy: "Retain" } });
   });
 
+  it("deletes nothing while COSI's controller has a Pod", async () => {
+    const metadata = { namespace: "default", name: v1alpha1.controllerDeployment };
+    const { spec } = await env.cluster.get(deploymentKind, "web", "shop");
+    await env.client.create(deploymentKind, { metadata, spec });
+    await env.client.patchStatus(deploymentKind, metadata, { replicas: 1 });
+    assert.match((await move.run("remove-v1alpha1.sh")).text, /still running\. Nothing was changed/);
+    await env.client.patchStatus(deploymentKind, metadata, { replicas: 0 });
+  });
+
   it("gives each claim its old bucket [OS2-057]", async () => {
     await move.replaceDefinitions();
     // As if they had been left out.
@@ -183,8 +193,8 @@ describe("a cluster's move to COSI v1alpha2 by the manual's steps, with stand-in
     for (const [team, program] of [
       [shop, app("photos", "rotation: { trigger: 1 }")],
       [shop, app("photos", "protectData: false")],
-      [claims, claim({ own: accesses.own, adopted: accesses.adopted })],
-      [claims, claim({ ...accesses, own: `${accesses.own}, secretLabels: { team: "a" }` })],
+      [claims, claim(accesses)],
+      [claims, claim({ ...withRemoved, own: `${accesses.own}, secretLabels: { team: "a" }` })],
     ] as const)
       assert.match(await team.run("failed", { variables: versionGone }, program), needsRefresh);
     assert.equal((await env.client.list(bucketAccessKind)).length, before.length);
@@ -207,6 +217,7 @@ describe("a cluster's move to COSI v1alpha2 by the manual's steps, with stand-in
   it("keeps the key of an access that is adopted or has no second Secret, and gives our Secrets the new owner", async () => {
     const secretOf = (name: string) => env.cluster.get(secretKind, name, "claims");
     const before = await Promise.all(["own-app", "adopted-app"].map(secretOf));
+    claims.source = claim(accesses);
     await claims.run("succeeded", { refresh: true });
     const { uid } = (await env.cluster.get(bucketClaimKind, "photos", "claims")).metadata;
     for (const { metadata } of before) {
@@ -218,9 +229,9 @@ describe("a cluster's move to COSI v1alpha2 by the manual's steps, with stand-in
     }
     const keys = [
       await env.key("claims", "own-app"),
-      ...Object.keys(accesses).map((name) => oldKey(`claims/${name}`)),
+      ...Object.keys(withRemoved).map((name) => oldKey(`claims/${name}`)),
     ];
-    assert.deepEqual(await Promise.all(keys.map(readsData)), [true, false, true, true]);
+    assert.deepEqual(await Promise.all(keys.map(readsData)), [true, false, true, true, false]);
     assert.deepEqual(await claims.secrets(), ["adopted", "adopted-app", "own-app", "own-r1", "plain"]);
     assert.deepEqual([await claims.preview(), await claims.preview(true)], [[], []]);
   });
