@@ -34,20 +34,23 @@ export interface DatabaseSecretInputs {
   __roleName?: string;
   /** The stored `tlsDefaults.options`. Its presence marks a Secret that has the TLS defaults. */
   __tlsOptions?: string;
-  /** For a login of `existingDatabase`, whose role the Secret's delete asks about. */
-  __existingRole?: ExistingRole;
+  /** For a login of `existingDatabase`, whose roles the Secret asks about before it restores its backup. */
+  __existingRole?: ExistingRole & { readonly formerRoles?: readonly string[] };
 }
 
 export const databaseSecretKeys = ["__caFolder", "__roleName", "__tlsOptions"] as const;
 
-/** Keeps the Driver's identity, which the preview of its update does not know. */
+/** Keeps the Driver's identity, which the preview of its update does not know, and the roles that the backup may name. */
 export function planExistingRole(
   ctx: RunContext,
   { __existingRole: old }: DatabaseSecretInputs,
   { __existingRole: next }: DatabaseSecretInputs,
 ): Pick<DatabaseSecretInputs, "__existingRole"> {
   if (next === undefined || !isRecord(next.driver)) return {};
-  return { __existingRole: { ...next, driver: keepIdentity(ctx, old?.driver, next.driver) } };
+  const earlier = old === undefined ? [] : [...(old.formerRoles ?? []), old.role];
+  const formerRoles = earlier.filter((role) => role !== next.role);
+  const driver = keepIdentity(ctx, old?.driver, next.driver);
+  return { __existingRole: { ...next, driver, ...(formerRoles.length > 0 && { formerRoles }) } };
 }
 
 /** Marks the Driver's secret settings. */

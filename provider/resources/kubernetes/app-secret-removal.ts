@@ -27,7 +27,6 @@ import {
   overwrittenSince,
   ownAnnotations,
   prepareAdoptedWrite,
-  savedValues,
   writtenData,
   type SharedContent,
   type Written,
@@ -126,15 +125,9 @@ async function release(
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
-  if (removed.__existingRole !== undefined) {
-    // An edited value stays, whatever the backup has.
-    const backup = await savedValues(client, found);
-    const saved = Object.fromEntries(Object.entries(backup).filter(([key]) => !edited.includes(key)));
-    await requireRestorableLogin(ctx, found, removed.__existingRole, {
-      written: writtenData(found, removed),
-      saved,
-    });
-  }
+  // An edited value stays, whatever the backup has.
+  const unedited = Object.keys(data).filter((key) => !edited.includes(key));
+  await requireRestorableLogin(ctx, client, found, removed, unedited);
   // Two cases need no check of the Pods here. If the component only moves to another Secret, its key is not revoked. If
   // somebody has edited its values, the time of the adoption no longer shows which key a Pod has, so the delete of the
   // access decides, as in any other removal.

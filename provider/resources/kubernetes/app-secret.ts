@@ -59,6 +59,7 @@ import {
 import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
+import { requireRestorableLogin } from "./disabled-login";
 import { foreignSecretError, requireAdoptable, warnOfPossibleController } from "./foreign-secret";
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 import {
@@ -192,6 +193,10 @@ export function createProvider(ctx: RunContext) {
           : await currentRecord(client, found, content, olds ?? {});
         if (record.created !== true) await requireNoAdministratorEntry(ctx, found, content);
         await requireWorkingSuccessor([found, record], content, access.adoptedKey);
+        if (olds !== undefined) {
+          const dropped = Object.keys(olds.data).filter((key) => !(key in content.data));
+          await requireRestorableLogin(ctx, client, found, olds, dropped);
+        }
         return prepareAdoptedWrite(ctx.log, client, [found, record], content, olds);
       });
       await continueRestart(ctx, client, content, live, olds === undefined ? "create" : "update", access);

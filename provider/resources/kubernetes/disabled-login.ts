@@ -1,29 +1,47 @@
 // A move into `existingDatabase` ends with NOLOGIN for the role. The backup of the adopted Secret still has that role's
 // login, so restoring it would lock the application out.
 import { backupOf } from "../../kubernetes/adoption";
+import type { KubernetesClient } from "../../kubernetes/client";
+import type { DataObjectContent } from "../../kubernetes/data-object-format";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import type { RunContext } from "../../run/context";
 import { CosiError } from "../../util/errors";
 import { inspectExistingRole, type ExistingRole } from "../deployment/existing-database";
+import { savedValues, writtenData } from "./adopted-secret";
+import type { DatabaseSecretInputs } from "./app-secret-database";
 
 type Entries = Readonly<Record<string, string>>;
 
 /**
- * Call before a removal restores the backup of an adopted Secret.
+ * Call before entries of an adopted Secret are restored from its backup.
  *
- * @param written The component's entries.
- * @param saved The entries of the backup.
- * @throws RejectedError if that restores the login of the role, and the role cannot log in or that is unknown.
+ * @param stored The Secret in the state.
+ * @param restored The keys of those entries.
+ * @throws RejectedError if that restores the login of a role, and the role cannot log in or that is unknown.
  */
 export async function requireRestorableLogin(
   ctx: RunContext,
+  client: KubernetesClient,
+  secret: KubernetesObject,
+  stored: DatabaseSecretInputs & DataObjectContent,
+  restored: readonly string[],
+): Promise<void> {
+  const { __existingRole: existing } = stored;
+  if (existing === undefined || restored.length === 0) return;
+  const entries = Object.entries(await savedValues(client, secret));
+  const saved = Object.fromEntries(entries.filter(([key]) => restored.includes(key)));
+  for (const role of [existing.role, ...(existing.formerRoles ?? [])])
+    if (restoresLoginOf(role, writtenData(secret, stored), saved))
+      await requireLogin(ctx, secret, { ...existing, role });
+}
+
+async function requireLogin(
+  ctx: RunContext,
   secret: KubernetesObject,
   existing: ExistingRole,
-  { written, saved }: { readonly written: Entries; readonly saved: Entries },
 ): Promise<void> {
   const { role } = existing;
-  if (!restoresLoginOf(role, written, saved)) return;
   const [own, backup] = [secret.metadata, backupOf(secret)].map((one) => describe(secretKind, one));
   const unused = `If no application needs that login, delete ${backup} instead.`;
   const found = await inspectExistingRole(ctx, existing).catch((error: unknown) => {
@@ -35,7 +53,7 @@ export async function requireRestorableLogin(
   throw new RejectedError("RoleDisabled", [
     `${own} was not restored, because its earlier login is the role ${role}, which cannot log in.`,
     `Give the role a new password, because the component's logins could change the old one. Put it in ${backup},`,
-    `from which the removal restores the values. Then run \`${found.enableSql}\`, and repeat the command.`,
+    `from which the values are restored. Then run \`${found.enableSql}\`, and repeat the command.`,
     unused,
   ]);
 }

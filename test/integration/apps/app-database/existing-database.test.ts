@@ -105,6 +105,28 @@ describe("an AppDatabase with existingDatabase, on PostgreSQL without a superuse
     assert.equal(await pagesAs(), 1);
   });
 
+  it("does not restore a disabled login after a change of role, or for a removed entry of secretKeys", async () => {
+    const wiki = await HandMadeDatabase.create(stack);
+    const role = `${wiki.name}_owner`;
+    await wiki.addRole(role);
+    await wiki.asSuperuser(`GRANT CONNECT ON DATABASE ${wiki.name} TO ${role}`);
+    await stack.cluster.createSecret("staging", "orders", { DB_USER: wiki.name, DB_PASSWORD: "first" });
+    const secretKeys = { DB_USER: "PGUSER", DB_PASSWORD: "PGPASSWORD" };
+    await stack.succeed([wiki.declaration({ adoptSecret: true, secretKeys })], quick);
+    await wiki.asSuperuser(`ALTER ROLE ${wiki.name} NOLOGIN`);
+    const changed = { adoptSecret: true, existingDatabase: { name: wiki.name, role } };
+    await stack.succeed([wiki.declaration({ ...changed, secretKeys })], quick);
+    const secret = await stack.secret();
+    assertCode(await stack.fail([wiki.declaration(changed)], quick), "RoleDisabled", `role ${wiki.name},`);
+    const stopped = await stack.fail([], quick);
+    assertCode(stopped, "RoleDisabled", `role ${wiki.name},`);
+    assert.deepEqual(await stack.secret(), secret);
+
+    await wiki.asSuperuser(statementsIn(stopped));
+    await stack.succeed([], quick);
+    assert.deepEqual(await stack.secret(), { DB_USER: wiki.name, DB_PASSWORD: "first" });
+  });
+
   it("lets a removal pass once the backup of the adopted Secret is deleted", async () => {
     const wiki = await HandMadeDatabase.create(stack);
     await stack.cluster.createSecret("staging", "orders", wiki.login);
