@@ -10,6 +10,3 @@
  * @throws Error with the end of npm's output when `npm ci` fails.
  */
 export function installDependencies(root: string, say: (text: string) => void): Promise<string>;
-
-/** The Node version that the dependencies pin, in the format of `process.version`. */
-export function pinnedNodeVersion(root: string): Promise<string>;

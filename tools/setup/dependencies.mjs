@@ -1,4 +1,4 @@
-import { access, readFile, readdir, writeFile } from "node:fs/promises";
+import { readFile, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 
 import { contentHash } from "./content-hash.mjs";
@@ -35,7 +35,7 @@ const installable = async (path) => {
   return new Map(entries.filter(([name, entry]) => /(^|\/)node_modules\//.test(name) && !entry.link));
 };
 
-/** Whether npm's record of node_modules matches the lock file, and the install scripts have run. */
+/** Whether npm's record of node_modules matches the lock file. */
 /** @param {string} root */
 const npmRecordAgrees = async (root) => {
   const wanted = await installable(join(root, "package-lock.json"));
@@ -47,11 +47,7 @@ const npmRecordAgrees = async (root) => {
     if (found === undefined && (entry.optional || entry.devOptional || entry.peer)) continue;
     if (found?.version !== entry.version || found?.integrity !== entry.integrity) return false;
   }
-  if ([...present.keys()].some((name) => !wanted.has(name))) return false;
-  return access(join(root, "node_modules", "node", "bin", "node")).then(
-    () => true,
-    () => false,
-  );
+  return [...present.keys()].every((name) => wanted.has(name));
 };
 
 /** @param {string} root */
@@ -91,11 +87,4 @@ export const installDependencies = async (root, say) => {
     },
     { onWait: (pid) => say(`waiting for another run (pid ${pid}) that installs the dependencies`) },
   );
-};
-
-/** @type {typeof import("./dependencies.d.mts").pinnedNodeVersion} */
-export const pinnedNodeVersion = async (root) => {
-  /** @type {{ version: string }} */
-  const manifest = JSON.parse(await readFile(join(root, "node_modules", "node", "package.json"), "utf8"));
-  return `v${manifest.version}`;
 };

@@ -68,7 +68,7 @@ export async function runMocha(root: string, options: MochaRun): Promise<Outcome
         cwd: root,
         env: { ...process.env, ...variables, [runVariable]: run },
         ownsChildren: true,
-        // Leaves time for the cleanup above before run.mjs kills this process.
+        // Leaves time for the cleanup above before the limit in shutdown.mjs.
         killAfterMs: 20_000,
         ...(log === undefined ? {} : { log }),
         onMessage: (received) => {

@@ -8,6 +8,7 @@ import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 
 import { installDependencies } from "./dependencies.mjs";
+import { requireNode } from "./platform.mjs";
 
 const root = resolve(fileURLToPath(import.meta.url), "../../..");
 const { npm_command: command, npm_config_ignore_scripts: ignoreScripts } = process.env;
@@ -18,6 +19,7 @@ const say = (text) => console.error(`pulumi-cosi: ${text}`);
 const prepare = async () => {
   // npm 10 runs `prepare` for `npm pack --ignore-scripts`, too.
   if (ignoreScripts === "true" || process.env["PULUMI_COSI_SKIP_PREPARE"] === "1") return;
+  requireNode(process.versions.node);
   // Any other command is itself installing the dependencies.
   if (command === "pack" || command === "publish") await installDependencies(root, say);
   if (!existsSync(join(root, "node_modules", "ts-proto"))) {

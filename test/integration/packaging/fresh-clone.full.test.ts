@@ -70,8 +70,6 @@ describe("installing from a fresh clone with npm 12", function () {
       fs.mkdirSync(project);
       const shell = await skipIfUnavailable(this, "npm 12", npm12Shell());
       await withoutTools(() => shell.run(documented.replace("/path/to/pulumi-cosi", clone()), project));
-      // The checkout's own scripts need the Node.js that an install script provides.
-      if (route === "a tarball") await shell.run("node_modules/.bin/node --version", clone());
       await assertSmallestProgramWorks(project);
       await shell.run(`npm install ${pinnedKubernetes}`, project);
       await assertKubernetesProgramWorks(project);

@@ -8,7 +8,7 @@ import { temporaryFolder } from "../fixtures/temporary-folder";
 const LOCK = {
   packages: {
     "": { name: "root" },
-    "node_modules/node": { version: "22.0.0", integrity: "sha512-a" },
+    "node_modules/mocha": { version: "22.0.0", integrity: "sha512-a" },
     "node_modules/elsewhere": { version: "1.0.0", integrity: "sha512-b", optional: true },
   },
 };
@@ -27,7 +27,7 @@ describe("dependency installation", () => {
       join(folder(), "npm.js"),
       `const { appendFileSync, mkdirSync } = require("node:fs");
        appendFileSync("calls", process.argv.slice(2).join(" ") + "\\n");
-       mkdirSync("node_modules/node/bin", { recursive: true });
+       mkdirSync("node_modules/mocha", { recursive: true });
        ${end}`,
     );
 
@@ -70,19 +70,17 @@ describe("dependency installation", () => {
   });
 
   it("reuses the user's npm installation", async () => {
-    const { "node_modules/node": node } = LOCK.packages;
-    await mkdir(join(folder(), "node_modules", "node", "bin"), { recursive: true });
-    await writeFile(join(folder(), "node_modules", "node", "bin", "node"), "");
-    const record = { packages: { "node_modules/node": node } };
+    const { "node_modules/mocha": mocha } = LOCK.packages;
+    await mkdir(join(folder(), "node_modules"), { recursive: true });
+    const record = { packages: { "node_modules/mocha": mocha } };
     await writeFile(join(folder(), "node_modules", ".package-lock.json"), JSON.stringify(record));
     assert.equal(await install(), "up to date");
     assert.equal(await calls(), 0);
   });
 
   it("does not reuse an installation of another version", async () => {
-    await mkdir(join(folder(), "node_modules", "node", "bin"), { recursive: true });
-    await writeFile(join(folder(), "node_modules", "node", "bin", "node"), "");
-    const record = { packages: { "node_modules/node": { version: "21.0.0", integrity: "sha512-c" } } };
+    await mkdir(join(folder(), "node_modules"), { recursive: true });
+    const record = { packages: { "node_modules/mocha": { version: "21.0.0", integrity: "sha512-c" } } };
     await writeFile(join(folder(), "node_modules", ".package-lock.json"), JSON.stringify(record));
     assert.equal(await install(), "installed");
   });

@@ -29,3 +29,25 @@ describe("supported operating systems", () => {
     });
   });
 });
+
+describe("a Node.js that reports a version before 26", () => {
+  const folder = temporaryFolder();
+
+  for (const script of [["run.mjs", "demo"], ["prepare.mjs"]]) {
+    it(`stops ${script.join(" ")} before any set-up`, async () => {
+      const old = join(folder(), "old.cjs");
+      await writeFile(old, 'Object.defineProperty(process.versions, "node", { value: "24.21.0" });\n');
+      const [file = "", ...args] = script;
+      const run = promisify(execFile)(
+        process.execPath,
+        ["-r", old, resolve("tools", "setup", file), ...args],
+        { env: {} },
+      );
+      await assert.rejects(run, {
+        code: 1,
+        stdout: "",
+        stderr: /Node\.js 24\.21\.0 is too old\. Install Node\.js 26 or later/,
+      });
+    });
+  }
+});
