@@ -15,6 +15,9 @@ import { creationScript, listedFile, listedText, moveListing, objectsFile, remov
 
 const maxNamedBuckets = 5;
 
+/** OS2-003: the new sidecar exits on any other name, although the CRDs accept more. */
+const driverNamePattern = /^[a-z]([a-z0-9-]*[a-z0-9])?(\.[a-z]([a-z0-9-]*[a-z0-9])?)*$/;
+
 /** `import-claims --to v1alpha2`. @param source Names the input in messages. */
 export function runMove(source: string, lists: ClusterLists, folder: string, terminal: Terminal): number {
   requireMovable(source, lists);
@@ -52,6 +55,15 @@ function requireMovable(source: string, { buckets, bucketClaims, hasV1alpha2 }: 
   if (bucketClaims.length === 0 || buckets.length === 0) {
     const kind = bucketClaims.length === 0 ? "BucketClaim" : "Bucket";
     throw new InputError(`${source} has no ${kind} of v1alpha1. Use the output of ${moveListing}`);
+  }
+  const unusable = buckets
+    .map((bucket) => stringAt(bucket, "spec", "driverName") ?? "")
+    .find((name) => !driverNamePattern.test(name));
+  if (unusable !== undefined) {
+    throw new InputError(
+      `COSI 0.3 cannot run a driver named ${JSON.stringify(unusable)}: each part of a name must be in lower case, and start with a letter. ` +
+        `Check that the driver still manages its buckets and accounts under a valid name. Then write that name into ${source}.`,
+    );
   }
   // The CRD's default is Retain. A value that we do not understand never counts as safe.
   const names = buckets

@@ -191,6 +191,18 @@ describe("pulumi-cosi import-claims --to v1alpha2", () => {
     assert.match((await run([...photos, ...many])).err, /bucket-d, bucket-e and 2 more\./);
   });
 
+  it("refuses a driver name on which the new sidecar would exit [OS2-003]", async () => {
+    const named = (name: string) => run([claim("photos"), bucket("photos", { spec: { driverName: name } })]);
+    for (const name of ["S3.example.com", "1store.example.com", "s3.9.com"]) {
+      const { code, err } = await named(name);
+      assert.deepEqual(
+        [code, err.includes(`a driver named "${name}"`), fs.existsSync(out)],
+        [3, true, false],
+      );
+    }
+    assert.equal((await named("s3-1.example.com")).code, 0);
+  });
+
   it("names each object that it leaves out, with the bucket or the account that stays", async () => {
     const deleted = { metadata: { deletionTimestamp: "2027-01-01T00:00:00Z" } };
     const { code, err } = await run([

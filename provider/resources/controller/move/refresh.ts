@@ -51,8 +51,16 @@ export async function readAcrossMove(
     if (claim === undefined || movedFrom(claim) === undefined) throw error;
     const moved = { ...state, __movedTo: claim.metadata.uid ?? "" };
     if (found !== undefined) {
-      for (const key of [{ name, accountId: state.accountId }, ...(state.retiredAccounts ?? [])])
-        await requireRevocable(client, state, key);
+      await requireRevocable(client, state, { name, accountId: state.accountId });
+      for (const key of state.retiredAccounts ?? []) {
+        if ((await requireRevocable(client, state, key)) || key.mayBeRevoked || key.isProvisional) continue;
+        const text = `It was not moved to ${apiVersion}, so nothing can revoke its old key. If the store still has the account ${key.accountId}, delete it there.`;
+        ctx.log.warn(
+          bucketAccessKind.kind,
+          pathOf({ namespace, name: key.name }),
+          withCode("UnusableCrd", text),
+        );
+      }
       return read(uid, { ...moved, ...inV1alpha2, uid });
     }
     // Its claim still gets a new UID, which must cause a rotation here too.
@@ -76,22 +84,24 @@ async function withProgress(client: KubernetesClient, claim: ControlledOutputs):
 /**
  * OS2-033, OS2-047: the deletion of an access revokes nothing until the controller has handed it to the sidecar, and then
  * only the account in its status. Neither can be undone (OS2-021), so one check covers every later deletion.
+ *
+ * @returns False if the access does not exist.
  */
 async function requireRevocable(
   client: KubernetesClient,
   { namespace, timeoutSeconds = maxHandoverSeconds }: ControlledOutputs,
   { name, accountId }: { name: string; accountId: string | undefined },
-): Promise<void> {
+): Promise<boolean> {
   const reference = { namespace, name };
   // An earlier update may have revoked a waiting key.
   const isHandedOver = (live: KubernetesObject | undefined) =>
     live === undefined || stringAt(live, "status", "driverName") !== null;
   const deadline = Date.now() + 1000 * Math.min(timeoutSeconds, maxHandoverSeconds);
   const access = await waitForObject(client, bucketAccessKind, reference, isHandedOver, deadline);
-  if (access === undefined) return;
+  if (access === undefined) return false;
   const liveId = stringAt(access, "status", "accountID");
   const hasAccount = liveId !== null && liveId === (accountId ?? liveId);
-  if (hasAccount && isHandedOver(access)) return;
+  if (hasAccount && isHandedOver(access)) return true;
   const cause = hasAccount
     ? "COSI's controller has not accepted it. Its class must exist, and its claim must be ready"
     : "its status.accountID is not the account in the state";

@@ -96,6 +96,20 @@ describe("the refresh after a move to v1alpha2", () => {
     );
   });
 
+  it("names the account of a waiting key that was left out, unless an update may have revoked it", async () => {
+    const key = { name: "older", accountId: "older-account", uid: "", since: "", checksum: null };
+    const warningsOf = async (flags: object, objects = moved) =>
+      (await refresh(objects, { ...oldAccess, retiredAccounts: [{ ...key, ...flags }] })).warnings.join();
+    assert.match(
+      await warningsOf({}),
+      /BucketAccess shop\/older: \[UnusableCrd\] .* account older-account, delete/,
+    );
+    assert.equal(await warningsOf({ mayBeRevoked: true }), "");
+    assert.equal(await warningsOf({ isProvisional: true }), "");
+    const withOlder = { ...moved, "BucketAccess older": access({ ...accepted, accountID: key.accountId }) };
+    assert.equal(await warningsOf({}, withOlder), "");
+  });
+
   it("ends a claim's move once it has no access from before", async () => {
     const claim = { ...oldClaim, ...inV1alpha2, __isMoving: true } as const;
     const isMoving = async (objects: Parameters<typeof movedCluster>[0]) =>
