@@ -35,9 +35,12 @@ export function accessModesOf(accessClass: KubernetesObject | undefined): Access
   const choose = (category: keyof AccessModes, wanted: readonly Mode[]): Mode => {
     const mode = firstAllowed(fields, category, wanted);
     if (mode !== undefined) return mode;
+    // Equivalent mutant: `fields?.metadata` to `fields.metadata`, because only a class disallows a mode.
+    // Equivalent mutant: `""` to `"Stryker was here!"`, because a class has a name.
+    const name = fields?.metadata.name ?? "";
     throw new CosiError(
       "InvalidArgument",
-      `${describe(bucketAccessClassKind, { name: fields?.metadata.name ?? "" })} disallows ${[...new Set(wanted)].join(" and ")} ` +
+      `${describe(bucketAccessClassKind, { name })} disallows ${[...new Set(wanted)].join(" and ")} ` +
         `for ${category}. An access without that category would let the driver grant anything. ` +
         `Use a class that allows ${wanted.at(-1) ?? ""} for ${category}.`,
     );

@@ -121,6 +121,10 @@ describe("the review of a database", () => {
     assert.deepEqual(widened("create", undefined, as(unknownText)), []);
     assert.deepEqual(widened("replace", as("wiki"), as("wiki"), "rotation"), []);
     assert.deepEqual(widened("create", undefined, as("wiki")), []);
+    // An access without a role is still compared by its mode.
+    const withMode = (mode: string) => ({ driver, parameters: { mode } });
+    assert.match(widened("replace", withMode("readonly"), withMode("admin"), "parameters").join(), /admin/);
+    assert.deepEqual(widened("replace", withMode("admin"), withMode("readonly"), "parameters"), []);
   });
 
   it("says that a deletion drops the tables", () => {

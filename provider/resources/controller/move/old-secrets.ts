@@ -26,20 +26,24 @@ export async function deleteOldSecrets(ctx: RunContext, entry: ControlledOutputs
       checksumOf(secret) !== key.checksum
     )
       continue;
+    // Equivalent mutant: `""` to `"Stryker was here!"`, because an object that was read has a UID.
     await client.delete(secretKind, secret.metadata, { uid: secret.metadata.uid ?? "" });
   }
 }
 
 function secretNameOf({ name, spec }: ControlledOutputs, objectName: string): string {
-  const [, generation = 0] = objectName === name ? [] : (/-r(\d+)-\w+$/.exec(objectName) ?? []);
-  return rotatedName(String(spec["credentialsSecretName"]), Number(generation));
+  const suffix = objectName === name ? null : /-r(\d+)-\w+$/.exec(objectName);
+  return rotatedName(String(spec["credentialsSecretName"]), Number(suffix?.[1] ?? 0));
 }
 
 /** Equals the checksum of an access only if the Secret has its key, in the format of v1alpha1. */
-function checksumOf(secret: KubernetesObject): string {
+function checksumOf(secret: KubernetesObject): string | undefined {
   try {
-    return digest(parseBucketInfo("", decoded(secretFormat, secret)["BucketInfo"]).credentials);
+    return digest(
+      parseBucketInfo(secret.metadata.name, decoded(secretFormat, secret)["BucketInfo"]).credentials,
+    );
+    // Equivalent mutant: `{ return undefined; }` to `{}`, because both return undefined.
   } catch {
-    return "";
+    return undefined;
   }
 }

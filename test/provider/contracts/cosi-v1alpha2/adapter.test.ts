@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import * as v2 from "../../../../gen/cosi.v1alpha2/sigs/k8s/io/cosi/v1alpha2/cosi";
+import type { CallTarget, DriverClient } from "../../../../provider/contracts/contract";
+import { accountFields } from "../../../../provider/contracts/cosi-v1alpha2/requests";
+import { withDialectCheck } from "../../../../provider/driver/call/dialect";
 import { FailedResourceError } from "../../../../provider/pulumi/failed";
 import { AccessStack } from "../../../support/access-stack";
 import { encoded, paths, VendorDriver } from "../../../support/cosi-v1alpha2";
@@ -181,6 +184,10 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
       assert.equal(outputs["accessKeyId"], null);
     });
 
+    it("revokes an account without a key whose state has no ServiceAccount", () => {
+      assert.equal(accountFields({ authenticationType: "IAM" }, {}).serviceAccountName, "");
+    });
+
     it("passes on the bucket's name, the addressing style and the CA [OS2-009]", async () => {
       vendor.s3.addressingStyle = { style: v2.S3AddressingStyle_Style.VIRTUAL };
       vendor.certificateAuthority = "-----BEGIN CERTIFICATE-----".padEnd(5000, "A");
@@ -290,6 +297,19 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
         requests.map(({ buckets: { length }, protocol }) => [length, protocol?.type]),
         [[1, 1]],
       );
+    });
+
+    it("names no bucket, and is skipped for a contract without dialects", async () => {
+      const calls: string[] = [];
+      const createBucket = () => Promise.resolve(calls.push("create"));
+      const checkDialect = ({ bucket: name }: CallTarget) => Promise.resolve(calls.push(`check "${name}"`));
+      const target = { driverName: "vendor", bucket: "photos", subject: "bucket photos" };
+      for (const client of [{ createBucket }, { createBucket, checkDialect }])
+        await withDialectCheck(client as unknown as DriverClient).createBucket(
+          { name: "photos", parameters: {} },
+          target,
+        );
+      assert.deepEqual(calls, ["create", 'check ""', "create"]);
     });
 
     it("stops a create and a grant before they reach the store [CASE-C33]", async () => {

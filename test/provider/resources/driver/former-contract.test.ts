@@ -206,6 +206,7 @@ describe("a Driver that changes between cosi.v1alpha1 and cosi.v1alpha2, with a 
     vendor.serves = [v2];
     await stack.destroy();
     assertCode(stack.warnings.join(), "KeyUnverified", `Account ${old} `, "delete it there");
+    assert.match(stack.warnings.join(), /^warning: access \S+: \[KeyUnverified/);
 
     vendor.serves = [v1, v2];
     const other = await movedAccess(v1, v2);

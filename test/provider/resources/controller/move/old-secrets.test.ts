@@ -54,6 +54,10 @@ describe("the old controller's Secret after a move to v1alpha2", () => {
       assert.deepEqual(await deletedOf(secret("web-cosi"), entry), []);
   });
 
+  it("is not looked for if the entry has no key from before the move", async () => {
+    assert.deepEqual(await deletedOf({ BucketAccess: "forbidden" }, current), []);
+  });
+
   it("is found for each waiting key, also if the access's own name looks rotated", async () => {
     for (const name of ["web", "web-r3-abcdef"]) {
       const retiredAccounts = [0, 12].map((generation) => ({
