@@ -10,6 +10,9 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "a stranger created the name of a deleted bucket on Garage": `garage minio
     staging add slot=a access=rw; staging up; staging admin-recreate slot=a
     staging set slot=a setting=expire-all; staging up; staging rotate slot=a; staging up`,
+  "a refresh of an account whose key an older state lacks": `minio minio
+    staging add-claim slot=a access=rw; staging up-once; staging admin-recreate slot=a; staging rotate slot=a; staging up
+    staging admin-revoke slot=a; staging import-state age=1; staging up refresh`,
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio

@@ -280,8 +280,8 @@ export class InvariantChecker {
       if (urn.includes(":AppDatabase") || [workloadName("database"), workloadName("reader")].includes(access))
         continue;
       if (urn.includes("cosi:BucketAccess::")) {
-        // A refresh clears the error of a failed grant, which still has no key.
-        if ((outputs["accountId"] ?? null) === null) continue;
+        // A refresh clears the error of a failed grant, which still has no key, even if its account is known.
+        if ((outputs["accountId"] ?? null) === null || outputs["granted"] === null) continue;
         const { endpoint, accessKeyId, accessSecretKey: secretAccessKey } = outputs;
         const key = this.#key(stack, access, { ...roleIn(outputs), endpoint, accessKeyId, secretAccessKey });
         key.lineage = stringAt(outputs, "__lineageId")?.split(".")[0];
