@@ -6,6 +6,7 @@ import { beginComponent, declaredStops, declareStop, endComponent } from "../../
 import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
 import {
   appendTransformation,
+  internalsOf,
   transformationCount,
   valueWithoutDependencies,
 } from "../../provider/pulumi/sdk-workarounds";
@@ -60,8 +61,23 @@ export abstract class ComponentResource extends pulumi.ComponentResource {
     endComponent(this);
     const { opts, descendants = [] } = registrations.get(this) ?? {};
     const created = () => Promise.allSettled(descendants.map(({ urn }) => valueWithoutDependencies(urn)));
-    super.registerOutputs(opts?.hooks?.afterCreate?.length ? created().then(() => outputs) : outputs);
+    const stored = pulumi.runtime.isDryRun() ? outputs : withoutUnknowns(outputs);
+    super.registerOutputs(opts?.hooks?.afterCreate?.length ? created().then(() => stored) : stored);
   }
+}
+
+/**
+ * Under `--continue-on-error`, the outputs of a failed child are unknown, and Pulumi would store them so. The next saved
+ * plan would then expect no change of them, and its update would violate it.
+ */
+async function withoutUnknowns(outputs: pulumi.Inputs): Promise<pulumi.Inputs> {
+  const known: pulumi.Inputs = {};
+  for (const [name, value] of Object.entries<unknown>(outputs)) {
+    // A failed output reports its error when it is registered.
+    const isKnown = !pulumi.Output.isInstance(value) || (await internalsOf(value).isKnown.catch(() => true));
+    if (isKnown) known[name] = value;
+  }
+  return known;
 }
 
 /**
