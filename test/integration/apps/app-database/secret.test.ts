@@ -212,11 +212,15 @@ describe("the Secret of a database, with a simulated engine and PostgreSQL over 
     const rotate = (rotation: object) =>
       up(forms.postgres(), { orders: { ...args, rotation: { waitSeconds: 1, ...rotation } } });
     await rotate({ everyDays: 90 });
-    await startFakePod(cluster, "staging", "orders", [{ secretRef: { name: "orders" } }]);
-    assert.doesNotMatch(await rotate({ everyDays: 60 }), /OldKeyInUse/);
-    const output = await rotate({ everyDays: 0.000_001 });
-    assertCode(output, "OldKeyValid", "Pod staging/orders");
-    assert.doesNotMatch(output, /\[secret\]/);
+    const running = await startFakePod(cluster, "staging", "orders", [{ secretRef: { name: "orders" } }]);
+    try {
+      assert.doesNotMatch(await rotate({ everyDays: 60 }), /OldKeyInUse/);
+      const output = await rotate({ everyDays: 0.000_001 });
+      assertCode(output, "OldKeyValid", "Pod staging/orders");
+      assert.doesNotMatch(output, /\[secret\]/);
+    } finally {
+      await running.exit();
+    }
   });
 
   it("leaves out a CA that is too large for a variable, and takes caBundle instead", async () => {
