@@ -65,7 +65,14 @@ forEachContract("a driver that is started for the run", (contract) => {
     const endpoint = stub.start.environment[endpointVariable] ?? "";
     assert.match(endpoint, /^unix:\/\/\/.+\.sock$/);
     assert.ok(fs.statSync(endpoint.slice("unix://".length)).isSocket());
-    const known = await ctx.connections.processes.start(stub.command, stub.environment(), endpointVariable);
+    // A database driver of the run has no other callers, so it may use every existing database.
+    const added =
+      endpointVariable === "Deployment_ENDPOINT" ? { POSTGRES_DRIVER_EXISTING_DATABASES: "*" } : {};
+    const known = await ctx.connections.processes.start(
+      stub.command,
+      { ...added, ...stub.environment() },
+      endpointVariable,
+    );
     assert.equal(known.endpoint.address, endpoint);
   });
 
