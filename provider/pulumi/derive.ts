@@ -28,6 +28,13 @@ export function secretOf<Input>(input: Input): pulumi.Output<pulumi.Unwrap<Input
   return outputOf(input, { ...noMarks(), isSecret: true }, (value) => value);
 }
 
+/** Makes an output secret while it is unknown. A known one keeps its own mark, which an empty value lacks. */
+export function secretWhileUnknown(output: pulumi.Output<unknown>): pulumi.Output<unknown> {
+  const own = internalsOf(output);
+  const isSecret = own.isKnown.then((isKnown) => !isKnown || own.isSecret);
+  return createOutput(own.resources(), own.promise(true), own.isKnown, isSecret, own.allResources());
+}
+
 /** An output that is unknown, and neither secret nor dependent on a resource. A saved plan accepts any plain value for it. */
 export function unknownOutput(): pulumi.Output<unknown> {
   return outputOf(undefined, { ...noMarks(), isKnown: false }, () => undefined);

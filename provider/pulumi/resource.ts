@@ -3,7 +3,7 @@ import "./supported-node";
 import { ProgramError } from "./program-error";
 import { aliasedInput, generatesDataName, withInheritedAliases } from "./aliased";
 import { conflictInput } from "./cluster-conflict";
-import { secretOf } from "./derive";
+import { secretWhileUnknown } from "./derive";
 import { ignoredByDynamicResources, warnOfIgnoredOptions } from "./ignored-options";
 import { ignoredInternally } from "./resource-options";
 import { hiddenName, isStoredSeparately, providerSource } from "./internal-properties";
@@ -108,10 +108,10 @@ export abstract class DynamicResource extends pulumi.CustomResource {
   protected markSecret(...outputs: string[]): void {
     if (!pulumi.runtime.isDryRun()) return;
     for (const name of outputs.filter((each) => each in this)) {
-      const output: unknown = Reflect.get(this, name);
+      const output = Reflect.get(this, name) as pulumi.Output<unknown>;
       // Most outputs are never read.
       let marked: unknown;
-      Object.defineProperty(this, name, { get: () => (marked ??= secretOf(output)) });
+      Object.defineProperty(this, name, { get: () => (marked ??= secretWhileUnknown(output)) });
     }
   }
 }
