@@ -178,8 +178,8 @@ interface Entry extends StoredPosition {
   /** `<URN>::<ID>` of its provider. */
   readonly provider: string;
   readonly dependencies: readonly unknown[];
-  /** The dependencies whose outputs are in its inputs. `undefined` if the state does not say which these are. */
-  readonly sources: readonly unknown[] | undefined;
+  /** The dependencies whose outputs are in its inputs. */
+  readonly sources: readonly unknown[];
   /** Its successor exists, and the next update deletes it. */
   readonly isPendingDelete: boolean;
   /** It is already deleted, and its successor has not been created. */
@@ -576,7 +576,8 @@ function dataIn(entries: readonly Entry[]): DataGraph {
 
 function parseEntry(resource: unknown): Entry {
   const entry = readRecord(resource);
-  const byProperty = entry["propertyDependencies"];
+  // Newer CLIs omit the map if no input has a dependency.
+  const sources = Object.values(readRecord(entry["propertyDependencies"])).flatMap(readList);
   return {
     urn: stringAt(entry, "urn") ?? "",
     parent: stringAt(entry, "parent") ?? "",
@@ -585,7 +586,7 @@ function parseEntry(resource: unknown): Entry {
     created: stringAt(entry, "created"),
     provider: stringAt(entry, "provider") ?? "",
     dependencies: listAt(entry, "dependencies"),
-    sources: isRecord(byProperty) ? Object.values(byProperty).flatMap(readList) : undefined,
+    sources,
     isPendingDelete: entry["delete"] === true,
     isPendingReplacement: entry["pendingReplacement"] === true,
     retainOnDelete: entry["retainOnDelete"] === true,
@@ -596,7 +597,7 @@ function parseEntry(resource: unknown): Entry {
       stringAt(entry, "provider")?.replace(/::[^:]*$/, ""),
       ...listAt(entry, "dependencies"),
       ...listAt(entry, "replaceWith"),
-      ...Object.values(readRecord(entry["propertyDependencies"])).flat(),
+      ...sources,
     ],
     isExternal: entry["external"] === true,
     hasReplaceWith: listAt(entry, "replaceWith").length > 0,

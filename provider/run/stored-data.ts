@@ -12,9 +12,8 @@ export interface DataEntry {
   readonly urn: string;
   readonly parent: string;
   readonly type: string;
-  readonly dependencies: readonly unknown[];
-  /** The dependencies whose outputs are in its inputs, if the state says which these are. */
-  readonly sources: readonly unknown[] | undefined;
+  /** The dependencies whose outputs are in its inputs. */
+  readonly sources: readonly unknown[];
   readonly retainOnDelete: boolean;
   readonly inputs: Readonly<Record<string, unknown>>;
   readonly outputs: Readonly<Record<string, unknown>>;
@@ -64,7 +63,7 @@ export class DataGraph {
       const dependencies = own
         // A component's children show what it uses. A mere `dependsOn` shows no use.
         .filter((entry) => own.length === 1 || belowStack(entry.urn) !== urn)
-        .flatMap((entry) => entry.sources ?? entry.dependencies);
+        .flatMap((entry) => entry.sources);
       this.#dependencies.set(urn, new Set(dependencies.flatMap((each) => owners.get(String(each)) ?? [])));
       const data = own.find(({ type }) => dataType.test(type));
       const notes = readRecord(own.map(({ inputs }) => inputs[moveNotesInput]).find(Boolean));

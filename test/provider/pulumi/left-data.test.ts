@@ -41,6 +41,7 @@ const workload = (...used: string[]) => ({
   urn: prefix + web,
   parent: root,
   dependencies: used.map((urn) => prefix + urn),
+  propertyDependencies: { spec: used.map((urn) => prefix + urn) },
 });
 
 interface Update {
@@ -275,7 +276,7 @@ describe("the check of new data [DATA-019]", () => {
     "the adoption of the same data": { data: { isExisting: "yes", name: "photos-1", seed: "other" } },
     "the adoption of an ID that only the update knows": { data: { isExisting: "yes", name: unknownValue } },
     "a mere dependsOn": {
-      state: [...stored("photos"), { ...workload(app("photos")), propertyDependencies: { spec: [] } }],
+      state: [...stored("photos"), { ...workload(app("photos")), propertyDependencies: undefined }],
     },
     "data of another kind": { data: { noun: "database" } },
     "an unrelated consumer": { outline: { consumers: [["x:y:Z::other"]] } },
@@ -429,7 +430,11 @@ describe("the check of new data [DATA-019]", () => {
 
   it("does not count the data of an access that the consumer still uses, and that has its own check", async () => {
     const key = "cosi:index:BucketAccess::key";
-    const access = { urn: prefix + key, parent: root, dependencies: [prefix + app("photos")] };
+    const access = {
+      urn: prefix + key,
+      parent: root,
+      propertyDependencies: { bucket: [prefix + app("photos")] },
+    };
     const outline = { consumers: [], isInPlugin: true };
     const { ctx } = await check({ outline, state: [...stored("photos"), access, workload(key)] });
     const [graph, data] = [(await ctx.state.read())?.data(), ctx.moves.unchecked.get(app("pictures"))];
