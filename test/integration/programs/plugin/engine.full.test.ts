@@ -136,7 +136,7 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     await stack.destroy();
   });
 
-  it("follows a saved plan even if an input only becomes secret during up", async () => {
+  it("follows a saved plan with a secret input that the preview does not know", async () => {
     const late = `${head}
 class Late extends pulumi.dynamic.Resource {
   declare readonly word: pulumi.Output<string>;
@@ -145,7 +145,8 @@ class Late extends pulumi.dynamic.Resource {
   }
 }
 const { word } = new Late("late");
-const parameter = pulumi.runtime.isDryRun() ? word : pulumi.secret(word);
+// As docs/ci.md says: Pulumi rejects the plan of any resource whose input becomes secret only in the update.
+const parameter = pulumi.secret(word);
 const store = new Cosi("Driver", "store", { endpoint }, ["reference"]);
 new Cosi("Bucket", "photos", { driver: store.reference, parameters: { parameter } }, ["reference"]);
 `;
