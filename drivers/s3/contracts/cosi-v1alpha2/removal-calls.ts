@@ -11,7 +11,7 @@ type RemovalCalls = Pick<ProvisionerServer, "driverDeleteBucket" | "driverRevoke
 
 /**
  * The calls of `Provisioner` that delete a bucket or revoke an account. They validate only the IDs: a Bucket and a
- * BucketAccess are immutable, so a field for which their create was rejected would block their deletion for good.
+ * BucketAccess are immutable, so a field for which their create was rejected would block their deletion forever.
  */
 export function removalCalls(driver: Driver, calls: Calls): RemovalCalls {
   return {
