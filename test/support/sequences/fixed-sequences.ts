@@ -10,9 +10,6 @@ export const fixedSequences: Readonly<Record<string, string>> = {
   "a stranger created the name of a deleted bucket on Garage": `garage minio
     staging add slot=a access=rw; staging up; staging admin-recreate slot=a
     staging set slot=a setting=expire-all; staging up; staging rotate slot=a; staging up`,
-  "a refresh of an account whose key an older state lacks": `minio minio
-    staging add-claim slot=a access=rw; staging up-once; staging admin-recreate slot=a; staging rotate slot=a; staging up
-    staging admin-revoke slot=a; staging import-state age=1; staging up refresh`,
   "lifecycle parameters with a prefix and a tag on Garage": `garage minio
     staging add slot=a parameter=expire-prefix; staging up; staging add slot=b parameter=expire-tagged; staging up`,
   "a switch to Retain while replaceWith replaces the bucket": `minio minio
@@ -251,6 +248,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a refresh of an account whose key an older state lacks": `minio minio
+    staging add-claim slot=a access=rw; staging up-once; staging admin-recreate slot=a; staging rotate slot=a; staging up
+    staging admin-revoke slot=a; staging import-state age=1; staging up refresh`,
   "the revert of a failed replacement of a renamed, unprotected bucket": `minio minio
     staging add slot=a unprotected app delete=emptying; staging up-once; staging rename slot=a alias; staging up-once
     staging change-bucket slot=a bucket=logs; staging up-failing-rollout`,
