@@ -39,7 +39,7 @@ export async function releasedAmong(
     if (backend.unsupported.records !== undefined) return [];
     const tags = await backend.buckets.recordOf(bucketId).catch((error: unknown) => {
       // The driver could not have created a bucket in another region, or one that its administrator may not read.
-      if (kindOf(error) === "permission-denied" || isOfOtherRegion(error)) return undefined;
+      if (kindOf(error) === "permission-denied" || isElsewhere(error)) return undefined;
       reads.clearQueue();
       throw error;
     });
@@ -48,4 +48,10 @@ export async function releasedAmong(
     return policy === "Released" ? [{ bucketId, origin, resource, owner }] : [];
   };
   return (await reads.map(ids.filter(canBeBucket), released)).flat();
+}
+
+/** A store can list the buckets of all its regions. In a create, the further responses have other causes too. */
+function isElsewhere(error: unknown): boolean {
+  const isRedirected = error instanceof Error && error.name === "TemporaryRedirect";
+  return isOfOtherRegion(error) || isRedirected || kindOf(error) === "out-of-range";
 }
