@@ -32,9 +32,6 @@ export interface TokenOutputs {
 
 const expirationSeconds = 3600;
 
-/** Shared, because each output costs memory. */
-const none = pulumi.output<never[]>([]);
-
 /**
  * What a Pod needs besides the Secret. Both lists are empty unless the credentials are a role.
  *
@@ -45,7 +42,8 @@ export function tokenOutputs(
   secretName: pulumi.Output<string>,
   credentials?: pulumi.Output<Credentials>,
 ): TokenOutputs {
-  if (credentials === undefined) return { volumes: none, volumeMounts: none };
+  // Each list is a new one, because a program may add to it in an `apply`.
+  if (credentials === undefined) return { volumes: pulumi.output([]), volumeMounts: pulumi.output([]) };
   const identity = pulumi.unsecret(credentials.apply((known) => known.webIdentity));
   const tokens = pulumi.all([secretName, identity]).apply(([secret, known]) => {
     if (known === undefined) return [];

@@ -46,6 +46,20 @@ describe("podInputs", () => {
     await pulumi.runtime.disconnect();
   });
 
+  it("keeps a volume that an apply adds to one bucket's list out of the other lists", async () => {
+    await setMocks();
+    await pulumi.runtime.runInPulumiStack(async () => {
+      const args = {
+        namespace: "shop",
+        driver: new cosi.Driver("store", { endpoint: "unix:///run/s3.sock" }),
+      };
+      const [photos, logs] = [new cosi.AppBucket("photos", args), new cosi.AppBucket("logs", args)];
+      await valueOf(photos.volumes.apply((volumes: object[]) => volumes.push({ name: "tmp", emptyDir: {} })));
+      assert.deepEqual(await valueOf(pulumi.all([photos.volumeMounts, logs.volumes])), [[], []]);
+    });
+    await pulumi.runtime.disconnect();
+  });
+
   it("mounts the CA of a database's logins once, and drops no other mount", async () => {
     const at = (name: string, mountPath: string) =>
       ({ envFrom: [], podAnnotations: {}, volumeMounts: [{ name, mountPath }] }) as never;
