@@ -13,7 +13,7 @@ export interface Limit {
   readonly resets?: true;
   /** It narrows an expiry, so a plain `undefined` counts as missing too. See `unset-filters.ts`. */
   readonly isFilter?: true;
-  /** A program usually reads it from a file, and `readFileSync` keeps a byte order mark. The mark is dropped. */
+  /** A program usually reads it from a file, and `readFileSync` keeps a byte order mark. The mark is accepted. */
   readonly isFileText?: true;
   /** Only its parts are guarded. */
   readonly isContainer?: true;

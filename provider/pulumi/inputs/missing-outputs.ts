@@ -73,7 +73,7 @@ function withoutNones(value: unknown, limit: Limit, mapOutput: MapOutput): unkno
     const inner = withoutNones(value.value, limit, mapOutput);
     return inner === undefined ? undefined : secretOutput(inner);
   }
-  if (limit.isFileText && typeof value === "string") return value.replace(/^\uFEFF/, "");
+  if (limit.isFileText && typeof value === "string") return withoutByteOrderMark(value);
   if (limit.omitsNone && isNone(value, limit.none)) return undefined;
   const changed = partsOf(value, limit)
     .map((part) => ({ ...part, result: withoutNones(part.value, part.limit, mapOutput) }))
@@ -85,6 +85,11 @@ function withoutNones(value: unknown, limit: Limit, mapOutput: MapOutput): unkno
     else Reflect.set(copy, key, result);
   }
   return copy;
+}
+
+/** PEM text with a block on a later line is valid as it is. A Secret may have it, and a change would restart its Pods. */
+function withoutByteOrderMark(text: string): string {
+  return text.includes("\n-----BEGIN ") ? text : text.replace(/^\uFEFF/, "");
 }
 
 function isNone(value: unknown, none: unknown): boolean {

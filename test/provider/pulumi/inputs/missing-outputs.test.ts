@@ -80,6 +80,13 @@ describe("the guard of limits", () => {
     assert.equal(await stopOf({ caBundle: missing(), tls: { ca: missing() } }), undefined);
   });
 
+  it("keeps PEM text that is valid with its byte order mark, so that no Secret changes", () => {
+    const block = "-----BEGIN CERTIFICATE-----\r\nAAAA\r\n-----END CERTIFICATE-----\r\n";
+    for (const caBundle of [`\uFEFF${block}${block}`, `\uFEFF# Our CA\n${block}`])
+      assert.deepEqual(omitNones({ caBundle }), { caBundle });
+    assert.deepEqual(omitNones({ caBundle: `\uFEFF${block}` }), { caBundle: block });
+  });
+
   it("leaves a failed output to its consumer", async () => {
     const prefix = Promise.reject(new Error("failed"));
     const { args, stop } = guardLimits("Bucket a", { prefix });
