@@ -22,6 +22,7 @@ export interface Release {
  * @param ownOrigin The formatted origin of the resource.
  */
 export function isReleasedBy(
+  // Equivalent mutant: `""` to `"Stryker was here!"`, because a text that is no origin names no stack.
   { resource = "", origin = "" }: Release,
   resources: readonly string[],
   ownOrigin: string,

@@ -23,9 +23,9 @@ export interface Move {
 
 export function moveError(ctx: RunContext, data: NewData, move: Move): CosiError {
   const { old, user, keepsOther, isDeleted, siblings } = move;
-  const [id, former, subject] = [old.id ?? "", describeUrn(old.urn), describeUrn(data.outline.urns[0] ?? "")];
+  const [id, former, subject] = [idOf(old), describeUrn(old.urn), describeUrn(urnOf(data))];
   const absence = move.isCertain ? "no longer declares" : "has so far not declared";
-  const others = siblings.map((each) => `${describeUrn(each.urn)} (${each.id ?? ""})`).join(", ");
+  const others = siblings.map((each) => `${describeUrn(each.urn)} (${idOf(each)})`).join(", ");
   return new CosiError(isDeleted ? "DataProtected" : "DataLeftBehind", [
     `${user} would move from the ${data.noun} ${id} to ${describeTarget(data)}. The program ${absence} ` +
       `${former}${former === subject ? " under its former parent" : ""}, which has the data, and ${subject} ` +
@@ -37,7 +37,7 @@ export function moveError(ctx: RunContext, data: NewData, move: Move): CosiError
 }
 
 function waysOn(ctx: RunContext, data: NewData, { old, isDeleted }: Move): Message {
-  const [id, { leaveData }] = [old.id ?? "", ctx.moves];
+  const [id, { leaveData }] = [idOf(old), ctx.moves];
   const rename = aliasAdvice(ctx, data, old, "If you renamed or moved the resource");
   return [
     rename ?? "",
@@ -58,10 +58,10 @@ function waysOn(ctx: RunContext, data: NewData, { old, isDeleted }: Move): Messa
 
 /** Offers no adoption, which would give an unrelated resource the old data. */
 function bothReadings(ctx: RunContext, data: NewData, { old, isDeleted }: Move): Message {
-  const [id, lead] = [old.id ?? "", "If they are unrelated"];
+  const [id, lead] = [idOf(old), "If they are unrelated"];
   return [
     isDeleted
-      ? `${lead}, remove ${describeUrn(old.urn)} in an update of its own, and add ${describeUrn(data.outline.urns[0] ?? "")} in the next.`
+      ? `${lead}, remove ${describeUrn(old.urn)} in an update of its own, and add ${describeUrn(urnOf(data))} in the next.`
       : ctx.moves.leaveData.advice(id, successorOf(data), lead),
     aliasAdvice(ctx, data, old, "If you renamed it") ??
       "If you renamed it, revert the change, because an alias cannot change the type of a resource.",
@@ -77,11 +77,11 @@ export function afterRetain({ moves }: RunContext, old: string, successor: strin
   ).text;
 }
 
-function aliasAdvice(ctx: RunContext, { outline, exists }: NewData, old: StoredData, lead: string) {
-  const [urn = ""] = outline.urns;
+function aliasAdvice(ctx: RunContext, data: NewData, old: StoredData, lead: string) {
+  const urn = urnOf(data);
   const alias = aliasFor(old, urn);
   // Pulumi ignores an alias once the new name is in the state.
-  const isLate = exists || (ctx.moves.hasCreated && ctx.moves.unchecked.has(urn));
+  const isLate = data.exists || (ctx.moves.hasCreated && ctx.moves.unchecked.has(urn));
   const when = isLate ? "revert the change and run pulumi up. Then repeat the change, and " : "";
   return (
     alias &&
@@ -130,6 +130,14 @@ export function nameOf({ urn }: StoredData): string {
   return splitUrn(urn)[1];
 }
 
-export function resourceName({ outline }: NewData): string {
-  return splitUrn(outline.urns[0] ?? "::")[1];
+export function resourceName(data: NewData): string {
+  return splitUrn(urnOf(data))[1];
+}
+
+function urnOf({ outline }: NewData): string {
+  return outline.urns[0] ?? "::";
+}
+
+function idOf({ id }: StoredData): string {
+  return id ?? "";
 }

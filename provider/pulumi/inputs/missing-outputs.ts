@@ -61,8 +61,8 @@ export function omitNones<Inputs extends object>(inputs: Inputs, exceptions: Lim
 }
 
 /**
- * Omits the values for "none" that no provider knows, and byte order marks. It also makes a missing output unknown, so that the program's own
- * validation skips it, and the error comes from a provider.
+ * Omits the values for "none" that no provider knows, and byte order marks. It also makes a missing output unknown, so
+ * that the program's own validation skips it, and the error comes from a provider.
  */
 function withoutNones(value: unknown, limit: Limit, mapOutput: MapOutput): unknown {
   const ofResolved = (known: unknown) =>
@@ -113,7 +113,7 @@ function stopFor(subject: string, found: readonly Place[]): ProgramStop | undefi
 
 function adviceFor({ path, limit: { none, isNonePlain, resets } }: Place): string {
   if (none === undefined) return `omit ${path}`;
-  const literal = JSON.stringify(none).replace(/^\{"(\w+)":(.*)\}$/, "{ $1: $2 }");
+  const literal = JSON.stringify(none).replace(/\{"(\w+)":(.*)\}/, "{ $1: $2 }");
   const written = `write ${path}: ${literal}`;
   if (resets) return `${written} (or omit it to keep a value that was set outside Pulumi)`;
   return isNonePlain ? written : `${written} (or end its output with .apply((value) => value ?? ${literal}))`;

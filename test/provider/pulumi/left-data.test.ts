@@ -113,6 +113,13 @@ const inPackage = (outline: Partial<Outline>) => ({
 });
 const inShop = `my:index:Shop$${appType}`;
 const controlled = "pulumi-nodejs:dynamic/cosi/controller:ObjectBucketClaim";
+const databaseUrn = "pulumi-nodejs:dynamic/cosi:Deployment::orders";
+const database = {
+  urn: prefix + databaseUrn,
+  parent: root,
+  type: "pulumi-nodejs:dynamic/cosi:Deployment",
+  outputs: { deploymentId: "orders-1", name: "orders-1", deletionPolicy: "Retain" },
+};
 const late = { entry: { inputs: { __dataMoves: { isLate: true } } } };
 
 describe("the check of new data [DATA-019]", () => {
@@ -208,6 +215,31 @@ describe("the check of new data [DATA-019]", () => {
         outline: bySecret,
       },
       /\] Secret shop\/photos would move from the bucket photos-1/,
+    ],
+    "a consumer that also keeps a database, and offers the adoption": [
+      {
+        state: [...stored("photos"), database, workload(app("photos"), databaseUrn)],
+      },
+      /takes its place\..* To adopt the bucket/,
+    ],
+    "data that the store creates unless it exists": [
+      { data: { isExisting: "maybe", name: "theirs" } },
+      /to the bucket theirs, which starts empty if it does not exist\./,
+    ],
+    "the adoption of data without a name": [
+      { data: { isExisting: "maybe", name: undefined } },
+      /from the bucket photos-1 to another one\./,
+    ],
+    "a switch from protected data to existing data": [
+      {
+        ...withPhotos({ bucket: { deletionPolicy: "Delete" } }),
+        data: { isExisting: "yes", name: "theirs" },
+      },
+      /DataProtected.* To switch, first apply the policy Retain/,
+    ],
+    "the only evidence of a claim, if that is its own Secret": [
+      { outline: { consumers: [[web]] }, data: { namespace: "shop", secretName: "unused" } },
+      /Deployment web would move/,
     ],
     retainOnDelete: [
       withPhotos({ bucket: { deletionPolicy: "Delete" }, entry: { retainOnDelete: true } }),
@@ -329,11 +361,23 @@ describe("the check of new data [DATA-019]", () => {
     const declared = fingerprint("urn", app("photos"));
     const idle = await check({ outline: { ...withUnknown("archive"), declared } });
     assert.deepEqual([idle.error, idle.log], [undefined, []]);
+    const beside = await check({
+      state,
+      outline: { ...withUnknown("archive"), declared: fingerprint("urn", app("logs")) },
+    });
+    assert.equal(beside.error, undefined);
   });
 
   it("is skipped with a warning while the program may still declare or adopt retained data", async () => {
     const updates: [Update, RegExp][] = [
       [{ ...withPhotos(late), outline: { isLate: true } }, /may still declare AppBucket photos later/],
+      [
+        {
+          state: [...stored("photos", { ...late, type: inShop }), workload(`${inShop}::photos`)],
+          outline: { urns: [`my:index:Blog$${app("pictures")}`], isLate: true },
+        },
+        /may still declare AppBucket photos later/,
+      ],
       [{ outline: { withUnknownId: [app("archive")] } }, /adopts data whose ID is secret or not known yet/],
     ];
     for (const [update, warning] of updates) {
@@ -374,6 +418,7 @@ describe("the check of new data [DATA-019]", () => {
         ...stored("photos"),
         ...others,
         ...stored("far", { parent: team.urn }),
+        ...stored("lost", { bucket: { bucketMissing: true } }),
         workload(app("photos")),
       ],
       outline: { declared: fingerprint("urn", app("kept")) },
@@ -452,6 +497,8 @@ describe("the check of new data [DATA-019]", () => {
       log.join(),
       /resource AppBucket pictures: skipped the check .* empty bucket, because `pulumi stack export` failed/,
     );
+    const adopting = await check({ state: "unreadable", data: { isExisting: "yes", name: "theirs" } });
+    assert.match(adopting.log.join(), /moves to this bucket, because/);
     assert.deepEqual((await check({ state: "unreadable", notes: { isUnchecked: true } })).notes, {
       isUnchecked: true,
     });
@@ -460,11 +507,26 @@ describe("the check of new data [DATA-019]", () => {
   it("counts the data of an ignored alias as that of a resource which now adopts other data", async () => {
     const state = ["photos", "logs", "pictures"].flatMap((name) => stored(name));
     const outline = { urns: [app("pictures"), app("photos")] };
-    const adopting = (name: string) =>
-      check({ state, outline, notes: {}, data: { isExisting: "yes", name } });
+    const adopting = (name: string | undefined, changes: Update = {}) =>
+      check({ state, outline, notes: {}, data: { isExisting: "yes", name }, ...changes });
     assert.deepEqual((await adopting("photos-1")).notes, { left: ["photos-1"] });
-    const { notes, reads } = await adopting("pictures-1");
-    assert.deepEqual([notes, reads], [{}, 0]);
+    const withoutRead = [adopting("pictures-1"), adopting(undefined), adopting("photos-1", { outline: {} })];
+    for (const { notes, reads } of await Promise.all(withoutRead)) assert.deepEqual([notes, reads], [{}, 0]);
+    // In the first state, the alias has its effect, and the replacement's own check decides.
+    for (const other of [[...stored("photos"), ...stored("logs")], "unreadable" as const])
+      assert.deepEqual((await adopting("theirs", { state: other })).notes, {});
+  });
+
+  it("passes data whose state entry has had a check in this run, although the outline lacks its alias", async () => {
+    const { error, ctx } = await check({ outline: { consumers: [], isInPlugin: true } });
+    const [graph, data] = [(await ctx.state.read())?.data(), ctx.moves.unchecked.get(app("pictures"))];
+    assert.ok(error === undefined && graph && data);
+    const register = () => {
+      rejectMove(ctx, graph, data, { consumers: [[web]] });
+    };
+    assert.throws(register, /DataLeftBehind/);
+    ctx.steps.hasSeen = (entry) => entry === graph.all()[0]?.entry;
+    register();
   });
 
   it("stores the data that was left for a new resource, and keeps it", async () => {
@@ -473,13 +535,18 @@ describe("the check of new data [DATA-019]", () => {
       isLate: true,
       left: ["photos-1", "logs-1"],
     });
-    assert.deepEqual((await check({ leaveData, notes: { left: ["first"] } })).notes, { left: ["first"] });
+    for (const notes of [{ left: ["first"] }, { discarded: ["first"] }])
+      assert.deepEqual((await check({ leaveData, notes })).notes, notes);
   });
 });
 
 describe("the check of a replacement [DATA-019]", () => {
-  function errorOfReplacement(changes: object, leaveData = "{}", notes: MoveNotes = {}): string {
-    const ctx = new RunContext();
+  function errorOfReplacement(
+    changes: object,
+    leaveData = "{}",
+    notes: MoveNotes = {},
+    ctx = new RunContext(),
+  ): string {
     ctx.moves.record({ urns: [], declared: "", consumers: [], secrets: [], leaveData }, notes);
     const replacement = {
       subject: "Bucket photos",
@@ -539,6 +606,22 @@ describe("the check of a replacement [DATA-019]", () => {
     assert.match(errorOfReplacement({ urn: app("logs") }, "{}", { left: ["new"] }), /LeftBehind/);
   });
 
+  it("lets a resource return to the data that it leaves, which includes the original of a copy at another Driver", () => {
+    const leftAfter = (changes: object, leaveData = "{}") => {
+      const ctx = new RunContext();
+      assert.equal(errorOfReplacement({ urn: app("photos"), ...changes }, leaveData, {}, ctx), "");
+      return ctx.moves.leftFor(app("photos"));
+    };
+    const same = { isExisting: "yes", name: "old" };
+    assert.deepEqual(leftAfter({}, '{"old":"new"}'), ["eu/7", "old"]);
+    assert.deepEqual(leftAfter({ ...same, causes: ["driver"] }), ["eu/7", "old"]);
+    assert.deepEqual(leftAfter({ ...same, causes: ["existingBucketId"] }), []);
+  });
+
+  it("offers no adoption of the old data to a resource that adopts other data", () => {
+    assert.ok(!errorOfReplacement({ isExisting: "yes", name: "theirs" }).includes(thisStackOnly));
+  });
+
   it("says how to repair a configuration that is not a map", () => {
     assert.match(
       errorOfReplacement({}, "old"),
@@ -570,5 +653,13 @@ describe("the check of a removed name [DATA-019]", () => {
         /set name: "old"\..* To stay on new, run .*\["old"\]' '?keep:new'? --plaintext/,
       );
     remove({ old: "keep:new" })();
+  });
+
+  it("offers the former name as an edit", () => {
+    assert.throws(remove({}), (error) => {
+      assert.match(errorText(error), /^\[DataLeftBehind\] .* To return to the earlier data, set name/);
+      assert.deepEqual(stepsOf(error)[0]?.actions, [{ do: "set", input: "name", value: "old" }]);
+      return true;
+    });
   });
 });

@@ -6,7 +6,7 @@ describe("the deletes of old keys that a run has yet to finish [DATA-015]", () =
 
   it("are counted for each access, although their entries have the same name", () => {
     const keys = new OldKeys();
-    assert.deepEqual([keys.remaining(), keys.failures], [[], []]);
+    assert.deepEqual([keys.remaining(), keys.failures, keys.hasNewTrigger], [[], [], false]);
     keys.expectDelete(photos, "first");
     keys.expectDelete(photos, "second");
     keys.expectDelete(logs, "first");

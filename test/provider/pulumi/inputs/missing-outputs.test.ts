@@ -87,6 +87,16 @@ describe("the guard of limits", () => {
     assert.deepEqual(omitNones({ caBundle: `\uFEFF${block}` }), { caBundle: block });
   });
 
+  it("keeps a byte order mark inside a text, and a document that is no text", () => {
+    for (const policy of ['{"Sid":"\uFEFF"}', { Statement: [] }])
+      assert.deepEqual(omitNones({ settings: { policy } }), { settings: { policy } });
+  });
+
+  it("does not take a value with an output for none", async () => {
+    const given = { settings: { objectLock: { mode: "OFF", days: pulumi.output(1) } } };
+    assert.deepEqual(await resolveInput(guardLimits("Bucket a", given).args), await resolveInput(given));
+  });
+
   it("leaves a failed output to its consumer", async () => {
     const prefix = Promise.reject(new Error("failed"));
     const { args, stop } = guardLimits("Bucket a", { prefix });
