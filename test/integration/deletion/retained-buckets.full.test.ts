@@ -107,8 +107,11 @@ describe("buckets that outlive their stack, on a real store and a real API serve
     });
 
     it("has granted access to each bucket, and created only the one that did not exist", () => {
-      assert.deepEqual(callsAbout(existing, up), ["GetBucketSettings", "DriverGrantBucketAccess"]);
-      assert.deepEqual(callsAbout(existingStatic, up), ["GetBucketSettings", "DriverGrantBucketAccess"]);
+      // The new bucket's search for retained data reads each record once, at any point of the update.
+      for (const bucket of [existing, existingStatic]) {
+        const calls = callsAbout(bucket, up).sort();
+        assert.deepEqual(calls, ["DriverGrantBucketAccess", "GetBucketSettings", "ListReleasedBuckets"]);
+      }
       assert.deepEqual(callsAbout(fresh, up), ["DriverCreateBucket", "DriverGrantBucketAccess"]);
     });
 
