@@ -81,6 +81,18 @@ describe("repair-provider", () => {
       ]);
     });
 
+    it("moves them to the entry of the provider that stays, and not to its copy", () => {
+      const others = [provider("copy", "new", { parent: current }), provider(current, "older", pending)];
+      assert.partialDeepStrictEqual(repair([...others, ...state]), [
+        object("not-reached", "web", `${current}::new`),
+      ]);
+    });
+
+    it("repairs nothing if no resource of the former version awaits its deletion, or if it has no successor", () => {
+      for (const resources of [state.filter((each) => !("delete" in each)), state.slice(2)])
+        assert.equal(withoutReplacement(resources, current), undefined);
+    });
+
     it("keeps that address if the claims have their own provider", () => {
       assert.deepEqual(
         repair([provider(`urn::${type}::objectstorage-upsert`, "own"), ...state]).at(-1),

@@ -7,11 +7,13 @@ import { serverFactsOf, serverId } from "../../../provider/kubernetes/server-fac
 import type { ApiRequest, Transport } from "../../../provider/kubernetes/transport";
 import {
   compareCluster,
+  groupsOf,
   isConfirmed,
   otherServerError,
   unconfirmedServerError,
 } from "../../../provider/pulumi/cluster-proof";
 import { RunContext } from "../../../provider/run/context";
+import { CosiError } from "../../../provider/util/errors";
 import { withEnvironment } from "../../support/environment";
 import { assertCode } from "../../support/errors";
 
@@ -24,7 +26,8 @@ function fakeClient(objects: Record<string, string | number> = {}, facts = here)
   const send = ({ path, about }: ApiRequest) => {
     const name = path.split("/").at(-1) ?? "";
     const uid = name === "kube-system" ? 403 : (objects[name] ?? "other");
-    const reason = uid === 403 ? "Forbidden" : "InternalError";
+    if (uid === "unserved") return Promise.reject(new CosiError("UnusableCrd", "The version is not served."));
+    const reason = uid === 404 ? "NotFound" : uid === 403 ? "Forbidden" : "InternalError";
     return typeof uid === "string"
       ? Promise.resolve({ metadata: { name, uid } })
       : Promise.reject(new KubernetesError({ ...about, code: uid, reason, detail: "" }));
@@ -66,6 +69,7 @@ describe("the proof of a cluster without its UID", () => {
     outputs: { kind: secretKind, namespace: "shop", name: "logs", told: ofModel },
   };
   const claim = { type: "kubernetes:x:Claim", parent: "claim", outputs: { metadata: { uid: "uid-logs" } } };
+  const formerClaim = { ...claim, outputs: { metadata: { uid: "former" } } };
   const moved = { clusterUid: serverId(here) } as object;
 
   const rows: [string, Secret, object[] | undefined, Record<string, string | number>, string][] = [
@@ -73,6 +77,8 @@ describe("the proof of a cluster without its UID", () => {
     ["the resource's own object", photos, undefined, { photos: "uid-photos" }, "same"],
     ["an object of the same name", photos, [photos, logs], {}, "other"],
     ["an object that may not be read", photos, [photos], { photos: 403 }, "other"],
+    ["an object that does not exist", photos, [photos], { photos: 404 }, "other"],
+    ["an object whose version is not served", photos, [photos], { photos: "unserved" }, "other"],
     ["an unreadable state", withoutObject(), undefined, found, "other"],
     ["another Secret", photos, [photos, logs], found, "same"],
     ["another Driver's Secret", photos, [secret("logs", home, { stackId: "b" })], found, "same"],
@@ -85,6 +91,7 @@ describe("the proof of a cluster without its UID", () => {
     ["the server of another Secret", secret("photos", null), [secret("a", null), logs], {}, "other"],
     ["a stack without objects", withoutObject(), [withoutObject()], {}, "unknown"],
     ["a claim of the installation", withoutObject(ofModel), [guard, claim], found, "same"],
+    ["a claim beside its replaced entry", withoutObject(ofModel), [guard, formerClaim, claim], found, "same"],
     ["a claim with another UID", withoutObject(ofModel), [guard, claim], {}, "other"],
     ["another installation's Secret", secret("photos", home, ofModel), [logs], found, "other"],
   ];
@@ -107,6 +114,19 @@ describe("the proof of a cluster without its UID", () => {
     assert.equal(await compare(client, secret("third"), undefined), "same");
   });
 
+  it("holds for a Secret that shares only its server with the proven one", async () => {
+    const client = await fakeClient(found);
+    assert.equal(await compare(client, logs, []), "same");
+    assert.equal(await compare(client, secret("photos", home, { stackId: "b" }), undefined), "same");
+  });
+
+  it("groups Secrets by their settings only if both the stack and the settings are known", () => {
+    const entry = clusterEntryOf(secret("photos", null).outputs, secretKind);
+    assert.equal(groupsOf(entry).length, 1);
+    for (const unknown of [{ stackId: null }, { settings: undefined }])
+      assert.deepEqual(groupsOf({ ...entry, ...unknown }), []);
+  });
+
   it("is not needed for a confirmed server, nor for the rest of a confirmed installation", async () => {
     const client = await fakeClient();
     const ofClaim = secret("photos", home, ofModel);
@@ -122,12 +142,18 @@ describe("the proof of a cluster without its UID", () => {
     );
   });
 
+  it("is needed for a client that knows no facts of its server", () => {
+    assert.equal(isConfirmed({ serverId: undefined } as KubernetesClient, undefined), false);
+  });
+
   it("fails with the difference, and the value that confirms the server", async () => {
     const client = await fakeClient();
     const error = (last: typeof home) => otherServerError(client, last, (value) => `Set ${value}.`);
     assertCode(error(home), "ClusterChanged", "https://here is not https://home", `Set ${serverId(here)}.`);
     assertCode(error({ ...here, authority: "b" }), "ClusterChanged", "another certificate authority");
-    assertCode(unconfirmedServerError(client, "server-1"), "ClusterChanged", "server-1", "https://here");
+    const unconfirmed = unconfirmedServerError(client, "server-1");
+    assertCode(unconfirmed, "ClusterChanged", "server-1", "https://here");
+    assert.equal(unconfirmed.found, serverId(here));
   });
 
   it("compares an authority without its line breaks, and stores no password", () => {

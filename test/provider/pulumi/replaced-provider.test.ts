@@ -180,6 +180,17 @@ describe("the namespace of a Kubernetes provider", () => {
       () => ({ id: "second", found: { namespace: "applied" }, later: successor }),
       passes,
     ],
+    [
+      "an update that has replaced the provider, if its Namespace has no step to wait for",
+      () => ({ id: "second", later: successor }),
+      needsRepair,
+    ],
+    ["a new address for a resource that has stored no provider", () => ({ storedId: null }), stops],
+    [
+      "a confirmed move of a resource without a recorded cluster",
+      () => ({ olds: { name: "claim" }, news: { clusterUid: "west" } }),
+      passes,
+    ],
     ["an update without checkpoints", () => ({ id: "new", found: { namespace: "applied" } }), needsRepair],
     [
       "a new address from the first user who may read the UID",
@@ -244,6 +255,7 @@ describe("the namespace of a Kubernetes provider", () => {
   it("stores a provider's ID only after the state has shown that the namespace stays", async () => {
     assert.deepEqual(await outputOf({ id: "old", storedId: null }), { output: "", reads: 1, id: "old" });
     assert.equal((await outputOf({ id: "new", settings: reverted })).id, "new");
+    assert.equal((await outputOf(ofDefault("26", "applied", { id: "second" }))).id, "second");
     assert.equal((await outputOf({ id: "new", isUnreadable: true })).id, "old");
     assert.equal((await outputOf({ id: "new", isUnreadable: true, storedId: null })).id, undefined);
   });

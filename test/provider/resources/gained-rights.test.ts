@@ -190,6 +190,15 @@ describe("the rights that an account gains", () => {
     assert.deepEqual(gainedRights({}, given({ mode: "admin" }), { isKey: false }), ["administer"]);
   });
 
+  it("are those of an existing role whenever a login gets another one, whose name may be secret", () => {
+    const ofLogin = (before: object, after: object) => gainedRights(before, after, { isKey: false });
+    const [wiki, blog] = [given({ existingRole: "wiki" }), given({ existingRole: "blog" })];
+    for (const before of [given({ mode: "admin" }), blog])
+      assert.deepEqual(ofLogin(before, wiki), ["act as the role wiki"]);
+    assert.deepEqual(ofLogin(blog, { ...wiki, secretParameters: true }), ["act as another role"]);
+    assert.deepEqual([ofLogin(wiki, wiki), ofLogin(wiki, given({ mode: "admin" }))], [[], []]);
+  });
+
   it("include the actions that policyActions no longer excludes, unless the key only reads", () => {
     const [allow, deny] = [{ policyActions: { allow: ["get"] } }, { policyActions: { deny: ["put"] } }];
     for (const [before, after] of [
