@@ -79,6 +79,19 @@ describe("the trial of a key, with a fake store", () => {
       assert.equal(await withEnvironment(off, () => Promise.resolve(isMade(true))), false);
     });
 
+    it("for a default check unless the Driver or the environment turns it off", async () => {
+      const isMade = (verifyCredentials?: boolean) =>
+        KeyVerifier.unlessOff(ctx, access({ verifyCredentials }), key("works")) !== undefined;
+      assert.deepEqual([isMade(true), isMade(), isMade(false)], [true, true, false]);
+      assert.equal(await withEnvironment(off, () => Promise.resolve(isMade())), false);
+    });
+
+    it("at an adopted key's former place only if adopted keys are tried", () => {
+      const isMade = (settings: object) =>
+        KeyVerifier.atFormerPlace(ctx, access(settings), key("works")) !== undefined;
+      assert.deepEqual([{ verifyCredentials: true }, {}].map(isMade), [true, false]);
+    });
+
     it("for an adopted key with a bundled driver on this machine, or with verifyCredentials", async () => {
       const tries = (settings: object) => KeyVerifier.triesAdopted(ctx, access(settings).driver);
       const bundled = { driverName: bundledDriverName };
@@ -277,6 +290,9 @@ describe("the trial of a key, with a fake store", () => {
       assert.deepEqual(progress, [
         "access web: waiting up to 3 s for the store to accept the key in existingAccount",
       ]);
+      begin();
+      inTurn("unknown");
+      assert.deepEqual([await rejection(verifier("works", patient)), progress.length], [undefined, 1]);
     });
 
     it("also waits, with growing pauses, while only the old key works", async () => {
@@ -290,6 +306,24 @@ describe("the trial of a key, with a fake store", () => {
 
     it("gives up after 90 seconds", async () => {
       assert.equal(await secondsOf(() => rejection(verifier("unknown", unlimited))), 90);
+    });
+  });
+
+  describe("of an unchanged key on another bucket", () => {
+    it("reports a denial only if the former bucket allows the listing", async () => {
+      assert.match((await verifier("narrow").lastingDenial(verifier("works"))) ?? "", /AccessDenied/);
+      progress = [];
+      for (const former of [verifier("narrow"), undefined])
+        assert.equal(await verifier("narrow").lastingDenial(former), undefined);
+      for (const id of ["works", "proxyDown"] as const)
+        assert.equal(await verifier(id).lastingDenial(verifier("works")), undefined);
+      assert.deepEqual(progress, []);
+    });
+
+    it("waits for the key's new rights, and says so", async () => {
+      inTurn("narrow", "works", "narrow");
+      assert.equal(await verifier("works", patient).lastingDenial(verifier("works")), undefined);
+      assert.deepEqual([store.requests.length, progress.length], [4, 1]);
     });
   });
 });
