@@ -72,7 +72,7 @@ const models: readonly Model[] = [
       bucketName: BUCKET_NAME,
     }),
     greenfield: {
-      up: ["DriverCreateBucket", "ListBucketIds", "DriverGrantBucketAccess"],
+      up: ["ListBucketIds", "DriverCreateBucket", "DriverGrantBucketAccess"],
       destroy: [
         "DriverGetInfo",
         "ListAccounts",
@@ -102,7 +102,7 @@ const models: readonly Model[] = [
     warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/ },
     greenfield: {
-      up: ["CreateBucket", "ListBucketIds", "GrantBucketAccess"],
+      up: ["ListBucketIds", "CreateBucket", "GrantBucketAccess"],
       destroy: ["RevokeBucketAccess", "GetCapabilities", "DeleteBucket"],
       bound: ["BucketRequest photos", "Bucket bucket-photos-shop", ...boundAccess],
       secret: "photos-creds",
@@ -130,7 +130,7 @@ const models: readonly Model[] = [
     warnsOfDelete: true,
     otherKeys: { protocol: /^s3$/, signatureVersion: /^V4$/, userName: /./ },
     greenfield: {
-      up: ["CreateBucket", "ListBucketIds"],
+      up: ["ListBucketIds", "CreateBucket"],
       destroy: ["GetCapabilities", "DeleteBucket"],
       bound: ["Bucket photos", "BucketContent gold-<uid>"],
       secret: "photos-creds",
@@ -217,7 +217,8 @@ for (const model of models) {
           const up = await stack.up();
           const events = await timeline.texts();
           assert.deepEqual(
-            tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo"),
+            // The search reads records only if earlier examples have left buckets, or if the name is fixed.
+            tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo" && rpc !== "ListReleasedBuckets"),
             example.up,
           );
           const warnings = diagnostics(up).match(/^ *(warning|error): (?!.*LoopbackEndpoint).*$/gm) ?? [];

@@ -56,6 +56,8 @@ describe("the task pages, with the MinIO administrator of docs/stores.md", funct
   async function project(source: string) {
     const stack = await Stack.create({ source }, { ...programWithTsNode, AWS_EC2_METADATA_DISABLED: "true" });
     cleanups.unshift(() => stack.remove());
+    // The programs share a store and their stack's name, so one would find the other's retained bucket.
+    await stack.succeed(["config", "set", "cosi:startEmpty", "true"]);
     fs.writeFileSync(path.join(stack.folder, "app.js"), application);
     const shell = (script: string, variables = {}) =>
       runProgram("sh", ["-ec", script], {

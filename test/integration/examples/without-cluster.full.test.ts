@@ -89,11 +89,11 @@ describe("the without-cluster example, on a real store", function () {
       accountId = String(access?.outputs?.["accountId"]);
     });
 
-    it("has asked the driver for its name, a bucket, retained buckets and an access, in this order", () => {
+    it("has asked the driver for its name, retained buckets, a bucket and an access, in this order", () => {
       assert.deepEqual(tracedRpcs(printed["up"] ?? ""), [
         "DriverGetInfo",
-        "DriverCreateBucket",
         "ListBucketIds",
+        "DriverCreateBucket",
         "DriverGrantBucketAccess",
       ]);
     });

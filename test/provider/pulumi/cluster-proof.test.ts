@@ -143,7 +143,7 @@ describe("the proof of a cluster without its UID", () => {
   });
 
   it("is needed for a client that knows no facts of its server", () => {
-    assert.equal(isConfirmed({ serverId: undefined } as KubernetesClient, undefined), false);
+    assert.equal(isConfirmed({ serverId: undefined } as unknown as KubernetesClient, undefined), false);
   });
 
   it("fails with the difference, and the value that confirms the server", async () => {

@@ -151,6 +151,18 @@ describe("the guard of a call", () => {
     );
   });
 
+  it("knows a caller with metadata, and the resources whose data it may resume", () => {
+    const guards = [guardOf({ resumes: ["digest"] }), guardOf(), ofSidecar()];
+    assert.deepEqual(
+      guards.map(({ knowsCaller, resumes }) => [knowsCaller, resumes]),
+      [
+        [true, ["digest"]],
+        [true, undefined],
+        [false, undefined],
+      ],
+    );
+  });
+
   it("has seen a bucket once it has noted one, even without an owner", () => {
     const guard = guardOf();
     guard.note("account", "app", "us");

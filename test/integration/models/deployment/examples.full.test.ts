@@ -108,6 +108,8 @@ describe("the example of a bucket and a database, on real backends and a real AP
         "DriverGrantDeploymentAccess",
         "ListBucketIds",
         "ListBucketIds",
+        "ListReleasedBuckets",
+        "ListReleasedBuckets",
       ],
     );
     const outputs = await stack.outputs();
