@@ -58,7 +58,7 @@ async function warnOfRemains(
   const bucket = bucketName(claim) === null ? await findBucket(client, claim) : observed;
   if (bucket === undefined) return;
   const name = bucket?.metadata.name ?? possibleBucketNames(claim).join(" or ");
-  const manual = 'See "What a deletion can leave" in docs/controller-mode.md.';
+  const manual = 'See "What a deletion can leave" in docs/claims-reference.md.';
   if (!hasControllerFinalizer(claim)) {
     const verb = bucket === null && fieldAt(claim, "status") === undefined ? "may remain" : "remain";
     warnings.warn(
