@@ -103,7 +103,8 @@ export abstract class DynamicResource extends pulumi.CustomResource {
 
   /**
    * Makes the outputs that the provider returns as secrets secret in a preview too. Otherwise a saved plan is violated
-   * when an unknown input of another resource turns out to be secret.
+   * when an unknown input of another resource turns out to be secret. Omit an output that is known to stay empty: it will
+   * not be secret, which violates the plan too.
    */
   protected markSecret(...outputs: string[]): void {
     if (!pulumi.runtime.isDryRun()) return;

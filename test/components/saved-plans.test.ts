@@ -68,6 +68,14 @@ describe("the inputs that a saved plan compares", () => {
       const app = new cosi.AppBucket("app", { namespace, driver });
       const resources: Record<string, object> = {
         ...Object.fromEntries(everyComponent(cosi).map(({ what, create }, i) => [what, create(`r${i}`, {})])),
+        // With any other contract, a bucket has no credentials.
+        Bucket: new cosi.Bucket("february", {
+          driver: new cosi.Driver("february", {
+            endpoint,
+            contract: "cosi-2020-02",
+            driverName: "s3.example.com",
+          }),
+        }),
         app,
         appAccess: new cosi.AppBucketAccess("app-access", { bucket: app }),
         controlledApp: new cosi.AppBucket("controlled", controlled),
@@ -88,6 +96,29 @@ describe("the inputs that a saved plan compares", () => {
     for (const [name, isSecret] of found) if (!(await isSecret)) plain.push(name);
     assert.deepEqual(plain, []);
     assert.ok(found.size > 25, String(found.size));
+  });
+
+  it("are not secret in the preview if they take an output that stays empty, and so is not secret later", async () => {
+    let marks: Promise<boolean>[] = [];
+    const program = () => {
+      const oidc = { issuer: "https://cluster.example.com", audience: "store" };
+      const s3 = { endpoint: "https://s3.example.com", credentialsFromEnv: "STORE", oidc };
+      const driver = new cosi.Driver("store", { s3 });
+      const bucket = new cosi.Bucket("keyed", { driver });
+      const keyed = new cosi.BucketAccess("keyed", { bucket });
+      const role = new cosi.AppBucket("role", { namespace, driver, serviceAccountName: "web" });
+      const empty = [
+        bucket.credentials,
+        keyed.accessToken,
+        keyed.issued,
+        role.accessKeyId,
+        role.secretAccessKey,
+      ];
+      const filled = [keyed.accessKeyId, keyed.accessSecretKey, role.credentials];
+      marks = [...empty, ...filled].map((output: pulumi.Output<unknown>) => pulumi.isSecret(output));
+    };
+    await run(program, { preview: true, answer: ({ inputs }) => ({ id: "", state: inputs as object }) });
+    assert.deepEqual(await Promise.all(marks), [false, false, false, false, false, true, true, true]);
   });
 
   it("have no empty parameters of a StorageClass, and no secret without a value", async () => {

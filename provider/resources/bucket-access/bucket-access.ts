@@ -362,7 +362,7 @@ export class BucketAccess extends DynamicResource {
     };
     super("cosi", "BucketAccess", "bucket-access/provider", name, props, accessReplacementOrder(args, opts));
     announceNewAddress(driver, this);
-    this.markSecret("credentials", "accessKeyId", "accessSecretKey", "accessToken", "issued");
+    this.markSecret(...credentialOutputs(driver, args));
     if (hasSecretOptions(args)) this.markSecret("secretData");
     else this.secretData = pulumi.output(null);
     const isTyped = args.typedParameters?.includes("prefix") === true;
@@ -389,4 +389,13 @@ export class BucketAccess extends DynamicResource {
   get secretAccessKey(): pulumi.Output<string | null> {
     return this.accessSecretKey;
   }
+}
+
+/** The outputs that may get credentials. */
+function credentialOutputs(driver: Driver, { authenticationType }: BucketAccessArgs): string[] {
+  const keys = ["accessKeyId", "accessSecretKey"];
+  if (driver.contractTraits()?.namesTerms !== false) return ["credentials", "issued", "accessToken", ...keys];
+  // Another driver may return a key whatever the authentication type.
+  if (driver.reference()["s3"] === undefined) return ["credentials", "accessToken", ...keys];
+  return authenticationType === "IAM" ? ["credentials"] : ["credentials", ...keys];
 }

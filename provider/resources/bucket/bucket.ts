@@ -220,7 +220,7 @@ export class Bucket extends DynamicResource {
       parent: parentUrn(opts),
     };
     super("cosi", "Bucket", "bucket/provider", name, props, bucketReplacementOrder(args, opts));
-    this.markSecret("credentials", "issued");
+    if (driver.contractTraits()?.grantsAtCreate !== false) this.markSecret("credentials", "issued");
     this.driverName = driver.driverName;
     this.#driver = driver;
     this.#name = name;
