@@ -11,6 +11,7 @@ import { provideBuildah } from "../local/buildah";
 import { providePgBouncer } from "../local/pgbouncer";
 import { isCephRelease, provideCeph } from "../local/stores/ceph-programs";
 import { provideRustfs } from "../local/stores/rustfs";
+import { providePostgres19 } from "../postgres-19/provide-postgres-19";
 import type { Tool } from "../toolchain/tool";
 import type { Report } from "../toolchain/tool-source";
 import { provideTool, ToolUnavailableError } from "../toolchain/toolchain";
@@ -105,6 +106,7 @@ async function provide(name: Requirement, report: Report, build: boolean): Promi
   if (name === "python-packages") return providePythonPackages().then(() => "Pulumi's Python SDK");
   if (name === "python-clients") return providePythonClients().then(() => "S3 clients for Python");
   if (name === "buildah") return provideBuildah().then(({ version }) => `buildah ${version}`);
+  if (name === "postgres-19") return providePostgres19().then(() => "PostgreSQL 19");
   if (name === "moto") return provideMoto().then(() => "moto");
   if (name === "go-packages") return provideGoPackages().then(() => "Pulumi's Go SDK");
   const { version, source } = await (name === "containerd"

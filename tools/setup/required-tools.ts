@@ -12,6 +12,7 @@ export type Requirement =
   | "containerd"
   | "buildah"
   | "pgbouncer"
+  | "postgres-19"
   | "package-managers"
   | "python-packages"
   | "python-clients"
@@ -37,6 +38,11 @@ export const storesVariable = "PULUMI_COSI_TEST_STORES";
 
 /** The path of the `rustfs` program. It adds RustFS to the store suite. */
 export const rustfsVariable = "PULUMI_COSI_TEST_RUSTFS";
+
+/** Whether the tests start PostgreSQL 19 where they would start the repository's own server. */
+export function usesPostgres19(environment: Environment): boolean {
+  return environment["PULUMI_COSI_TEST_POSTGRES_19"] === "1";
+}
 
 const DEFAULT_STORES: readonly StoreName[] = ["seaweedfs", "minio", "garage", "ceph"];
 
@@ -99,6 +105,7 @@ export function toolsOfTests(tier: Tier, environment: Environment = {}): readonl
     "restic",
     "psql",
     "postgres-15",
+    ...(usesPostgres19(environment) ? (["postgres-19"] as const) : []),
     "python3",
     "moto",
     "kubectl",

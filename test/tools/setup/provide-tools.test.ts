@@ -82,6 +82,13 @@ describe("the tools installed before the tests", () => {
     ]);
   });
 
+  it("include PostgreSQL 19 only if it is selected", () => {
+    assert.ok(!toolsOfTests("test:integration").includes("postgres-19"));
+    assert.ok(
+      toolsOfTests("test:integration", { PULUMI_COSI_TEST_POSTGRES_19: "1" }).includes("postgres-19"),
+    );
+  });
+
   it("announce the builds", () => {
     assert.match(buildNotice(["pulumi", "minio", "weed"]) ?? "", /^Building pulumi, weed with Go\./);
     assert.equal(buildNotice(["minio", "ceph"]), undefined);
