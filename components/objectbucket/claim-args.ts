@@ -95,7 +95,7 @@ export interface ObjectBucketClaimArgs
   brownfield?: boolean;
   /**
    * Options added to the class parameters: `maxObjects`, `maxSize` and any other key that the class allows. In
-   * direct mode an omitted option is unchanged, and an empty string removes it.
+   * direct mode, an empty string turns an option off. `configChange` says what removing a key does.
    *
    * @default none
    */

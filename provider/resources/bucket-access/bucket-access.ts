@@ -52,13 +52,13 @@ export interface BucketAccessRotation {
    * What happens to an old key that Pods still use, if nothing restarts them. `keep` leaves it valid until an update
    * finds no such Pod. `revoke` gives them two minutes, which suits an application that rereads a mounted Secret.
    *
-   * @default "revoke" after a change of `trigger`, and if the key of an app component loses rights, otherwise "keep"
+   * @default "revoke" after a change of `trigger`, and after a loss of rights if restarts are on, otherwise "keep"
    */
   whenInUse?: pulumi.Input<"keep" | "revoke">;
   /**
    * Seconds to wait for the Pods that have the old key to exit. After that, the update fails and the key stays valid,
-   * unless only the default restart of an app component is unfinished. If the key would end under its Pods, and no
-   * `trigger` has changed, the time counts from the rollout's last progress. `PULUMI_COSI_POD_WAIT_SECONDS` takes precedence.
+   * unless only the default restart is unfinished. If the key would end under its Pods, and no `trigger` has changed,
+   * the time counts from the rollout's last progress. `PULUMI_COSI_POD_WAIT_SECONDS` takes precedence.
    *
    * @default 300
    */
