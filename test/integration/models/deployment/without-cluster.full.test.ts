@@ -123,6 +123,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
         DriverGetDeploymentStatus: 1,
         DriverGrantDeploymentAccess: 3,
         ListBucketIds: 1,
+        ListReleasedBuckets: 1,
       });
     });
 
