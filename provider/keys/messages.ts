@@ -290,8 +290,7 @@ function preventionAdvice({ holders, restartMode, adopted }: GatheredFacts): str
   );
   const restart =
     canRollOut && restartMode === "never"
-      ? " To restart them in later rotations, put podAnnotations in their Pod template, or use an AppBucket or " +
-        "AppDatabase without restartWorkloads: false."
+      ? " To restart them in later rotations, put podAnnotations in their Pod template, or remove any restartWorkloads: false."
       : "";
   const hasJob = adopted !== true && workloads.some(({ obstacle }) => obstacle === "Job");
   return restart + (hasJob ? " To let Jobs finish during later rotations, set rotation.overlapHours." : "");

@@ -138,6 +138,7 @@ describe("the rotation of a claim's key [DATA-015]", function () {
       await up(claim({ restartWorkloads: false, rotation })),
       "OldKeyInUse",
       "Deployment staging/web",
+      "remove any restartWorkloads: false",
     );
     await up(claim({ restartWorkloads: true, rotation }));
     assert.deepEqual([await works(old), await web.restarts()], [false, 0]);
