@@ -37,6 +37,7 @@ import { announceWaitingKeys } from "../../keys/waiting-list";
 import { warnOfGap } from "../../keys/messages";
 import { retainIncomplete } from "./object-bucket-conflicts";
 import { inputKeys, type ControlledHistory, type ControlledInputs, type ControlledOutputs } from "./state";
+import { existingBucketOf } from "./static-bucket";
 import { Warnings } from "./warnings";
 import { controlledClaim, identifyControlled } from "../../run/resource-id";
 import { isNew, type DiffStep } from "../../run/steps";
@@ -330,8 +331,8 @@ function planClaimReplacement(
     // The objects of a lost claim are gone, so nobody can change their policy.
     throw deletionRejected(model, olds, decision.reason, policy, change, olds.lost ? undefined : move);
   }
-  const empty = emptyDataOf(model, news);
-  if (decision.action !== "retain" || !olds.ready || empty === undefined || keepsBucket(model, olds, news))
+  const next = emptyDataOf(model, news) ?? otherDataOf(model, olds, news, changed);
+  if (decision.action !== "retain" || !olds.ready || next === undefined || keepsBucket(model, olds, news))
     return;
   // A name that a preview does not know may prove the same. The update then calls `diff` again.
   if (reason === "program" && changed.every((input) => isUnknown(fieldAt(news, input)))) return;
@@ -343,10 +344,28 @@ function planClaimReplacement(
     noun: "bucket",
     causes: changed.map((path) => path.replace(/^spec\./, "")),
     old: [bucketId, bucketName],
-    name: empty.name,
+    name: next.name,
+    isExisting: next.isExisting,
     resourceNames: [splitUrn(resource)[1], splitUrn(olds.resource)[1]],
     adoption: model.bucket?.adoption(bucketId, "deleteFirst"),
   });
+}
+
+/**
+ * The existing bucket that a claim would switch to. The program has only the name of its Bucket object or its class. A
+ * claim that moves needs a second Bucket object for its own bucket, so there another name does not show other data.
+ */
+function otherDataOf(
+  { bucket }: ControlledKind,
+  olds: ControlledOutputs,
+  news: ControlledInputs,
+  changed: readonly string[],
+): Pick<EmptyData, "name" | "isExisting"> | undefined {
+  if (bucket?.namesExistingData(news) !== true || olds.lost) return undefined;
+  if (changed.includes("spec.storageClassName")) return { name: undefined, isExisting: "yes" };
+  const isMove = changed.includes("namespace") || changed.includes("name");
+  const name = existingBucketOf(news);
+  return isMove || name === null ? undefined : { name, isExisting: "yes" };
 }
 
 /** The bucket that a new claim would get. `undefined` for an access, and for a claim that names existing data. */
