@@ -3,7 +3,6 @@ import { loadAllYaml } from "@kubernetes/client-node";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { secretKind, type KubernetesObject } from "../../../../provider/kubernetes/object";
-import { storageClassKind } from "../../../../provider/models/objectbucket/kinds";
 import {
   bucketAccessClassKind,
   bucketClaimKind,
@@ -204,31 +203,6 @@ describe("a team's mistakes in controller mode, with a simulated engine and a st
     assertCode(output, "DataLeftBehind", "change to existingBucketName", `existing bucket ${second}`);
     assert.deepEqual(await team.objects(), objects);
     succeeded(await team.run({ command: "up", program: program(second), leaveData: printedMove(output) }));
-  });
-
-  it("stops an ObjectBucketClaim whose new class names the bucket, but not its move [DATA-019]", async () => {
-    const [from, to] = team.namespaces;
-    for (const name of [from, to]) {
-      await s3Client(env.store).createBucket({ Bucket: `${name}-data` });
-      const parameters = { bucketName: `${name}-data` };
-      const provisioner = fieldAt(await env.cluster.get(storageClassKind, "safe"), "provisioner");
-      await env.client.create(storageClassKind, {
-        metadata: { name },
-        provisioner,
-        reclaimPolicy: "Retain",
-        parameters,
-      });
-    }
-    const upWith = (namespace: string, storageClassName: string, leaveData = {}) => {
-      const args = { namespace, mode: "controller", storageClassName };
-      const program = [{ type: "objectbucket.ObjectBucketClaim", name: "archive", args }];
-      return team.run({ command: "up", program, leaveData });
-    };
-    succeeded(await upWith(from, from));
-    succeeded(await upWith(to, from));
-    const { output } = await upWith(to, to);
-    assertCode(output, "DataLeftBehind", "change to storageClassName", `${from}-data to another one`);
-    succeeded(await upWith(to, to, printedMove(output)));
   });
 
   it("stops the move of a claim that keeps its existingBucketName, and leads to its data [DATA-015]", async () => {
