@@ -180,6 +180,53 @@ describe("an update that would switch a resource to other data, on fakes [DATA-0
     assert.equal(await bucket(), "theirs");
   });
 
+  it("leads an ObjectBucketClaim with another class back to the bucket that its class has named", async () => {
+    const program = (name: string, parameters: object) => [
+      { type: "objectbucket.StorageClass", name, args: { driver, reclaimPolicy: "Retain", parameters } },
+      {
+        type: "objectbucket.ObjectBucketClaim",
+        name: "photos",
+        args: {
+          namespace,
+          storageClass: { $resource: name },
+          generateBucketName: "photos",
+          extraKeys: { secret: { BUCKET_NAME: "bucketName" } },
+        },
+      },
+    ];
+    const advice = /give the claim a StorageClass whose parameters.bucketName is "(\w+)"/;
+    await up(program("first", { bucketName: "theirs" }), quick);
+    const output = await failingUp(program("second", {}), quick);
+    const [, bucketName] = advice.exec(output) ?? assert.fail(output);
+    await up(program("third", { bucketName }), quick);
+    assert.equal(await bucketIn("photos"), "theirs");
+    assert.match(await up([], quick), advice);
+  });
+
+  it("stops a new ObjectBucketClaim that would adopt a mistyped name in place of its retained bucket", async () => {
+    const storageClass = {
+      type: "objectbucket.StorageClass",
+      name: "gold",
+      args: { driver, reclaimPolicy: "Retain" },
+    };
+    const program = (bucketName: string) => [
+      storageClass,
+      {
+        type: "objectbucket.ObjectBucketClaim",
+        name: "photos",
+        args: { namespace, storageClass: { $resource: "gold" }, bucketName, onExistingBucket: "adopt" },
+      },
+    ];
+    await up(program("photos"), quick);
+    await store().seed("photos");
+    await up([storageClass], quick);
+    assert.match(
+      await failingUp(program("fotos"), quick),
+      /\[DataLeftBehind\] .* its retained bucket photos/,
+    );
+    await up(program("photos"), quick);
+  });
+
   for (const [type, program] of [
     ["AppBucket", (args = {}) => [app("photos", args)]],
     ["BucketClaim", ofClass],

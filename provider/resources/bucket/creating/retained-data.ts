@@ -13,6 +13,7 @@ import { toResume, toStartEmpty, type DataChoice } from "../../../util/resume-da
 import { describeUrn, nameInputOf } from "../../../util/type-token";
 import { requireRestorableSecret } from "../../restored-secret";
 import { dataNoun } from "../checking/store-name";
+import { adviceForClass } from "../planning/claim-change";
 import { computeBucketName, hasUniqueName } from "../planning/naming";
 import { isKnownInState, programUrn } from "../planning/resumed-name";
 import {
@@ -211,5 +212,6 @@ export function adoptionAdvice(
   if (bucket.__existingRole !== undefined) return foreignDatabaseAdvice;
   const input = propertyName(bucket.driver, "existingBucketId");
   const name = bucket.bucketId === id ? bucket.name : id;
-  return targetOf(ctx, bucket, id).advice?.adoption?.(id, name) ?? `set ${input}: ${JSON.stringify(id)}`;
+  const ofClaim = adviceForClass(bucket) ?? targetOf(ctx, bucket, id).advice?.adoption?.(id, name);
+  return ofClaim ?? `set ${input}: ${JSON.stringify(id)}`;
 }

@@ -53,3 +53,12 @@ export function adviceForMove(ctx: RunContext, olds: StoredBucket): string | und
     return undefined;
   return modelNamed(objects.model).moveAdvice?.(bucketId, olds.name);
 }
+
+/** The edit with which a claim gets a bucket again that its class has named. `undefined` for any other bucket. */
+export function adviceForClass({ objects, existingBucketId: id }: BucketInputs): string | undefined {
+  if (id === undefined || !objects?.claim) return undefined;
+  const { isExistingIdOfClass } = modelNamed(objects.model).advice;
+  return isExistingIdOfClass
+    ? `give the claim a StorageClass whose parameters.bucketName is ${JSON.stringify(id)}`
+    : undefined;
+}

@@ -17,7 +17,7 @@ import { modelNamed } from "../../model-registry";
 import { wasNotFound } from "../../store/operation-guard";
 import { dataNoun } from "../checking/store-name";
 import { isOwned, type BucketInputs, type BucketOutputs, type StoredBucket } from "../state";
-import { changedInputs, claimKeepsBucket, newDataOfClaim } from "./claim-change";
+import { adviceForClass, changedInputs, claimKeepsBucket, newDataOfClaim } from "./claim-change";
 
 /** The data that a bucket or database without a claim would get. `undefined` if the store decides that. */
 export function emptyDataOf(inputs: BucketInputs & Options): EmptyData | undefined {
@@ -77,7 +77,7 @@ export function rejectEmptySuccessor(
   if (objects?.claim) {
     if (claimKeepsBucket(ctx, olds)) return;
     const planned = newDataOfClaim(ctx, olds) ?? (isMoved ? { name } : undefined);
-    const advice = modelNamed(objects.model).moveAdvice?.(bucketId, name);
+    const advice = adviceForClass(olds) ?? modelNamed(objects.model).moveAdvice?.(bucketId, name);
     if (advice === undefined) warnOfFrozenModel(ctx, olds, news);
     else if (planned !== undefined)
       rejectEmptyReplacement(ctx, { ...move, ...planned, adoption: copied(advice) });
