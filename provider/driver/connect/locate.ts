@@ -67,8 +67,7 @@ export async function locateDriver(
     const environment = {
       ...(s3 === undefined ? {} : s3Environment({ ...s3, ...ca }, administrator)),
       ...(postgres === undefined ? {} : postgresEnvironment({ ...postgres, ...ca }, administrator)),
-      // A driver that this process starts has no other callers, and the program has its administrator's credentials.
-      ...(variable === "Deployment_ENDPOINT" && { [existingDatabasesVariable]: "*" }),
+      ...(variable === "Deployment_ENDPOINT" && existingDatabasesOf(settings)),
       ...settings.environment,
       ...route?.variables(),
     };
@@ -102,6 +101,15 @@ export async function locateDriver(
     });
   }
   return find(pool.log, inherited, settings, `${variable}: `);
+}
+
+/**
+ * A driver that this process starts has no other callers, and the program has its administrator's credentials. So it may
+ * use every database, unless it is a `command`, which inherits its settings, and the shell limits it.
+ */
+function existingDatabasesOf({ postgres }: ConnectionSettings): Record<string, string> {
+  const inherited = postgres === undefined ? process.env[existingDatabasesVariable] : undefined;
+  return { [existingDatabasesVariable]: inherited ?? "*" };
 }
 
 function find(

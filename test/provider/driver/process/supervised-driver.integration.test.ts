@@ -76,6 +76,11 @@ forEachContract("a driver that is started for the run", (contract) => {
     assert.equal(known.endpoint.address, endpoint);
   });
 
+  it("keeps the shell's limit on existing databases", async () => {
+    await withEnvironment({ POSTGRES_DRIVER_EXISTING_DATABASES: "wiki:wiki" }, () => bucket.create(inputs()));
+    assert.equal(stub.start.environment["POSTGRES_DRIVER_EXISTING_DATABASES"], "wiki:wiki");
+  });
+
   it(`inherits the environment without Pulumi and contract variables, plus the user's variables ${ids("[GRPC-111]", "[DEP-078]")}`, async () => {
     await withEnvironment(
       {
