@@ -20,9 +20,10 @@ export function outputMask(
   settings: Pick<ConnectionSettings, "command" | "environment" | "secretCommand" | "s3" | "postgres">,
   administrator?: Credentials,
 ): (text: string) => string {
-  // An error has the SQL that installs an allowed extension.
+  // Errors have SQL that installs an allowed extension, or grants a role to the administrator.
   const isShown = ([key, value]: [string, string]) =>
-    key === postgresVariables.allowedExtensions || (isAddressKey(key) && log.plainAddresses.has(value));
+    key === postgresVariables.allowedExtensions ||
+    ((isAddressKey(key) || key === postgresVariables.user) && log.plainAddresses.has(value));
   const environment = Object.fromEntries(
     Object.entries(settings.environment ?? {}).filter((entry) => !isShown(entry)),
   );

@@ -13,7 +13,7 @@ import { stopInput } from "../../pulumi/program-stop";
 import type { DriverPodArgs } from "./driver-pod";
 import type { DriverTls } from "./driver-tls";
 import { DriverClusters, withoutKubernetesProvider } from "./store-provider";
-import { hasPlainAddresses, hasSecretServerAddress } from "./plain-addresses";
+import { hasPlainAddresses, hasPlainUser, hasSecretServerAddress } from "./plain-addresses";
 import type { PostgresServerArgs } from "./postgres-server";
 import type { S3StoreArgs } from "./s3-store";
 import { mapInput, withSecretCredentials, withSecretKey, withSecretKubeconfig } from "./secret-settings";
@@ -226,7 +226,10 @@ export class Driver extends DynamicResource {
       logicalName: name,
       ...(guarded.stop && stopInput(guarded.stop)),
       ...clusters.conflictsInput(settings),
-      ...(given.environment && { plainAddresses: hasPlainAddresses(given.environment) }),
+      ...(given.environment && {
+        plainAddresses: hasPlainAddresses(given.environment),
+        plainUser: hasPlainUser(given.environment),
+      }),
     };
     // Only a store takes its cluster from a provider. With `pod`, the option must not be silently ignored.
     const options = store === undefined ? opts : withoutKubernetesProvider(opts);

@@ -22,6 +22,12 @@ export async function hasPlainAddresses(environment: unknown): Promise<true | un
   return addresses.length === 0 || (await isSecretInput(addresses)) ? undefined : true;
 }
 
+/** Like {@link hasPlainAddresses}, for the name of PostgreSQL's administrator, which printed SQL contains. */
+export async function hasPlainUser(environment: unknown): Promise<true | undefined> {
+  const user = part(await Promise.resolve(environment), postgresVariables.user);
+  return user === undefined || (await isSecretInput([user])) ? undefined : true;
+}
+
 /** In the program: true if the address in a Driver's `s3` or `postgres` is not secret. */
 export async function hasPlainEndpoint({ s3, postgres }: pulumi.Inputs): Promise<true | undefined> {
   const store: unknown = s3 ?? postgres;
@@ -54,4 +60,10 @@ function part(input: unknown, key: string): unknown {
 export function showAddresses(log: Logger, environment: unknown): void {
   for (const value of addressesIn(environment))
     if (typeof value === "string" && bareAddress.test(value)) log.plainAddresses.add(value);
+}
+
+/** Like {@link showAddresses}, for the administrator's name. */
+export function showUser(log: Logger, environment: unknown): void {
+  const user = readRecord(environment)[postgresVariables.user];
+  if (typeof user === "string") log.plainAddresses.add(user);
 }

@@ -1,7 +1,7 @@
 import { hosted } from "../../pulumi/hosted";
 import { withTypeValidation } from "../../pulumi/inputs/type-validation";
 import { create, read, update } from "./lifecycle";
-import { showAddresses } from "./plain-addresses";
+import { showAddresses, showUser } from "./plain-addresses";
 import { check, diff } from "./plan";
 import { referenceTo, type DriverInputs, type DriverOutputs } from "./state";
 import type { RunContext } from "../../run/context";
@@ -12,13 +12,18 @@ import { checkConflicts, warnOfUncheckedMoves, type DriverConflicts } from "./cl
 /** The inputs that only `check` receives. */
 interface CheckOptions {
   plainAddresses?: boolean;
+  plainUser?: boolean;
   __clusterConflicts?: DriverConflicts;
 }
 
 export function createProvider(ctx: RunContext) {
   const operations = withCapabilities(ctx, {
-    async check(olds, { plainAddresses, __clusterConflicts, ...news }: DriverInputs & CheckOptions) {
+    async check(
+      olds,
+      { plainAddresses, plainUser, __clusterConflicts, ...news }: DriverInputs & CheckOptions,
+    ) {
       if (plainAddresses === true) showAddresses(ctx.log, news.environment);
+      if (plainUser === true) showUser(ctx.log, news.environment);
       ctx.settingWriters.hasCheckedDriver = true;
       await checkConflicts(ctx, olds, news, __clusterConflicts);
       return check(ctx, olds, news);
