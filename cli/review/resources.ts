@@ -103,9 +103,11 @@ export function reasonOf(step: PlannedStep): string {
   const named = replaceReasons
     .filter((reason) => reason !== "__provider")
     .map((reason) => causeName(step, reason));
-  return named.length === 0
-    ? "a dependency is replaced, or replacement was requested"
-    : `${[...new Set(named)].join(", ")} changed`;
+  if (named.length === 0) return "a dependency is replaced, or replacement was requested";
+  const advice = named.includes("existingDatabase")
+    ? "; read existingDatabase from the stack's configuration, so that no other stack follows"
+    : "";
+  return `${[...new Set(named)].join(", ")} changed${advice}`;
 }
 
 /** A replacing input in the program's terms. An access copies the name and the ID from its bucket, so no program sets them. */

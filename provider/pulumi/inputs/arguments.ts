@@ -1,4 +1,5 @@
 import type { DescribedClass, InputProblem, DescribedArguments } from "./described";
+import { notesFor } from "./limits";
 import { isMap, typeOfResource } from "./value-kinds";
 import {
   wantedResource,
@@ -55,12 +56,10 @@ function problemOf(
       problems.push({ property: name, reason: `is required and must be ${wantedResource(type)}` });
     }
   }
-  return problems.length === 0
-    ? undefined
-    : problems
-        .map(({ property, reason }) => `${property} ${reason}`)
-        .join("; ")
-        .replaceAll("?; ", "? ");
+  if (problems.length === 0) return undefined;
+  const text = problems.map(({ property, reason }) => `${property} ${reason}`).join("; ");
+  const notes = notesFor(problems.map(({ property }) => property));
+  return [text, ...notes].join(". ").replaceAll(/\?[;.] /g, "? ");
 }
 
 const types: DescribedArguments = described;

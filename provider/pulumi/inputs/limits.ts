@@ -1,5 +1,6 @@
 // The arguments that narrow a key, filter an expiry, protect data or select existing data. An argument has the same
 // meaning in every class that has it, unless the class passes an exception.
+import { fromStackConfiguration } from "../../contracts/extension/database-settings";
 
 /** A guarded argument, or a part of one. */
 export interface Limit {
@@ -17,6 +18,8 @@ export interface Limit {
   readonly isFileText?: true;
   /** Only its parts are guarded. */
   readonly isContainer?: true;
+  /** Ends each message about the input or its parts. */
+  readonly note?: string;
   readonly members?: Limits;
   /** For each item of a list, and each entry of a map. */
   readonly each?: Limit;
@@ -90,7 +93,7 @@ export const limits: Limits = {
   // Existing data
   existingBucketId: optionalText,
   existingDeploymentId: optionalText,
-  existingDatabase: { members: { name: {}, role: {} } },
+  existingDatabase: { members: { name: {}, role: {} }, note: fromStackConfiguration },
   existingBucketName: decidingText,
   existingDeploymentName: decidingText,
   bucketName: optionalText,
@@ -105,3 +108,8 @@ export const limits: Limits = {
   caBundle: pem,
   tls: within({ ca: pem, cert: pem, key: pem }),
 };
+
+/** The notes of the arguments that these paths, such as `existingDatabase.name`, start with. */
+export function notesFor(paths: readonly string[]): string[] {
+  return [...new Set(paths.flatMap((path) => limits[path.replace(/[.[].*/s, "")]?.note ?? []))];
+}

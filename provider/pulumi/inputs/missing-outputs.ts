@@ -5,7 +5,7 @@ import { isSecretOutput, plain, sameValue, secretOutput } from "../../util/value
 import { unknownOutput } from "../derive";
 import { isDeclaredByComponent, stopInput, type ProgramStop } from "../program-stop";
 import { partsOf, searchLimits, type Place } from "./limit-search";
-import { limits, type Limit, type Limits } from "./limits";
+import { limits, notesFor, type Limit, type Limits } from "./limits";
 import { isMap, isUnresolved } from "./value-kinds";
 
 /** Applies `convert` to the value of an output. */
@@ -108,7 +108,7 @@ function stopFor(subject: string, found: readonly Place[]): ProgramStop | undefi
     `${subject}: ${paths} ${found.length === 1 ? "is an output that resolves" : "are outputs that resolve"} to nothing, ` +
     "as a misspelt or undeployed output of a StackReference does. The default could widen a key or an expiry, leave data " +
     `unprotected, or select other data. Correct the output. If you mean none, ${found.map(adviceFor).join(", and ")}.`;
-  return { code: "MissingOutput", text };
+  return { code: "MissingOutput", text: [text, ...notesFor(found.map(({ path }) => path))].join(" ") };
 }
 
 function adviceFor({ path, limit: { none, isNonePlain, resets } }: Place): string {

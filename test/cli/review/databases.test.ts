@@ -94,7 +94,7 @@ describe("the review of a database", () => {
       const found = findingsOf({ ...replace, urn, replaceReasons: ["existingDeploymentId", "name"] });
       assert.equal(
         found.find(({ category }) => category === "workload-disrupted")?.why,
-        "existingDatabase changed",
+        "existingDatabase changed; read existingDatabase from the stack's configuration, so that no other stack follows",
       );
     }
   });

@@ -90,6 +90,8 @@ describe("existingDatabase", () => {
       "existingDatabase.role is reserved",
     ],
     [{ existingDatabase: Promise.resolve({ role: "owner" }) }, undefined, "existingDatabase.name is missing"],
+    [{ existingDatabase: "wiki" }, undefined, "existingDatabase must be a map"],
+    [{ existingDatabase: { name: "wiki", rol: "owner" } }, undefined, "existingDatabase.rol is not a known"],
     [{ existingDatabase }, {}, "role is required"],
     [{ existingDatabase }, { role: "reader", accessMode: "ro" }, "accessMode cannot be enforced"],
     [{}, { role: "reader" }, "role needs a database with existingDatabase"],
