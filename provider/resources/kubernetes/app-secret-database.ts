@@ -6,9 +6,9 @@ import type { PriorData } from "../../kubernetes/prior-data";
 import type { KeyPlan } from "../../run/access-records";
 import type { RunContext } from "../../run/context";
 import { select } from "../../util/select";
-import { isRecord, isUnknown } from "../../util/values";
+import { isRecord, isUnknown, sameValue } from "../../util/values";
 import type { ExistingRole } from "../deployment/existing-database";
-import { keepIdentity, referenceOutput } from "../driver/driver-reference";
+import { currentReference, keepIdentity, referenceOutput } from "../driver/driver-reference";
 import type { ChecksumInputs } from "./app-secret-checksum";
 
 /**
@@ -40,17 +40,36 @@ export interface DatabaseSecretInputs {
 
 export const databaseSecretKeys = ["__caFolder", "__roleName", "__tlsOptions"] as const;
 
-/** Keeps the Driver's identity, which the preview of its update does not know, and the roles that the backup may name. */
+/** Keeps the Driver's identity, which the preview of its update does not know. */
 export function planExistingRole(
   ctx: RunContext,
   { __existingRole: old }: DatabaseSecretInputs,
   { __existingRole: next }: DatabaseSecretInputs,
 ): Pick<DatabaseSecretInputs, "__existingRole"> {
   if (next === undefined || !isRecord(next.driver)) return {};
-  const earlier = old === undefined ? [] : [...(old.formerRoles ?? []), old.role];
-  const formerRoles = earlier.filter((role) => role !== next.role);
-  const driver = keepIdentity(ctx, old?.driver, next.driver);
-  return { __existingRole: { ...next, driver, ...(formerRoles.length > 0 && { formerRoles }) } };
+  return { __existingRole: { ...next, driver: keepIdentity(ctx, old?.driver, next.driver) } };
+}
+
+/** The roles that only the state remembers cause no diff. */
+export function hasOtherRole(
+  { __existingRole: old }: DatabaseSecretInputs,
+  { __existingRole: next }: DatabaseSecretInputs,
+): boolean {
+  const declared = (role: ExistingRole) => select(role, ["driver", "database", "role"]);
+  return next !== undefined && !sameValue(old && declared(old), declared(next));
+}
+
+/** The roles to store with a write. The backup of an adopted Secret may name one that the program no longer has. */
+export function rolesAfterWrite(
+  ctx: RunContext,
+  olds: (DatabaseSecretInputs & { readonly adopted?: boolean }) | undefined,
+  { __existingRole: next }: DatabaseSecretInputs,
+): Pick<DatabaseSecretInputs, "__existingRole"> {
+  const old = olds?.adopted === true ? olds.__existingRole : undefined;
+  if (old === undefined) return {};
+  if (next === undefined) return { __existingRole: { ...old, driver: currentReference(ctx, old.driver) } };
+  const formerRoles = [...(old.formerRoles ?? []), old.role].filter((role) => role !== next.role);
+  return { __existingRole: { ...next, ...(formerRoles.length > 0 && { formerRoles }) } };
 }
 
 /** Marks the Driver's secret settings. */

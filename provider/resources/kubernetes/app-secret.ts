@@ -64,8 +64,10 @@ import { foreignSecretError, requireAdoptable, warnOfPossibleController } from "
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 import {
   existingRoleOutput,
+  hasOtherRole,
   planDatabaseSecret,
   planExistingRole,
+  rolesAfterWrite,
   databaseSecretKeys,
   type DatabaseSecretInputs,
 } from "./app-secret-database";
@@ -103,15 +105,7 @@ export type AppSecretOutputs = AppSecretInputs &
 
 type SecretHistory = History<AppSecretInputs, AppSecretOutputs>;
 
-const updatedKeys = [
-  "data",
-  "labels",
-  "annotations",
-  "stack",
-  "isDefaultName",
-  "restartWorkloads",
-  "__existingRole",
-] as const;
+const updatedKeys = ["data", "labels", "annotations", "stack", "isDefaultName", "restartWorkloads"] as const;
 const inputKeys = [
   "kubernetes",
   "namespace",
@@ -120,6 +114,7 @@ const inputKeys = [
   "adoptSecret",
   "__formerSecrets",
   "__customEntries",
+  "__existingRole",
   ...updatedKeys,
   ...checksumKeys,
   ...databaseSecretKeys,
@@ -174,6 +169,7 @@ export function createProvider(ctx: RunContext) {
     const written = {
       ...inputs,
       ...keyAnnotationRecord(content, olds),
+      ...rolesAfterWrite(ctx, olds, inputs),
       clusterUid: clusterUidOf(inputs, client) ?? expected,
       __exclusive: inputs.adoptSecret !== true,
     };
@@ -263,6 +259,7 @@ export function createProvider(ctx: RunContext) {
         (news.clusterUid ?? olds.clusterUid) !== olds.clusterUid ||
         (olds.__exclusive === true && Boolean(news.adoptSecret)) ||
         hasNextChecksum(olds, news) ||
+        hasOtherRole(olds, news) ||
         hasOutdatedKeyTimes(ctx, olds) ||
         updatedKeys.some((key) => !sameValue(olds[key], news[key]));
       // A refresh runs without the program, so it reports the keys of others as drift if the state has no

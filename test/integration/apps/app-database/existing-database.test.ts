@@ -39,6 +39,21 @@ describe("an AppDatabase with existingDatabase, on PostgreSQL without a superuse
     assert.equal(await pagesAs(), 1);
   });
 
+  it("prints SQL with the administrator's name in a Driver's environment, unless that is secret", async () => {
+    const wiki = await HandMadeDatabase.create(stack, { isGranted: false });
+    const { typedDriver, environment } = stack;
+    try {
+      stack.typedDriver = undefined;
+      Object.assign(stack, { environment: { ...environment, PGUSER: { $secret: environment["PGUSER"] } } });
+      assert.match(await stack.fail([wiki.declaration()], quick), /GRANT \S+ TO "?\[secret\]/);
+      stack.environment = environment;
+      await wiki.asSuperuser(statementsIn(await stack.fail([wiki.declaration()], quick)));
+      await stack.succeed([wiki.declaration()], quick);
+    } finally {
+      Object.assign(stack, { typedDriver, environment });
+    }
+  });
+
   it("fails a trigger once, after the revoke, until the role's login is disabled", async () => {
     const wiki = await HandMadeDatabase.create(stack);
     const program = (trigger: number) => [wiki.declaration({ rotation: { trigger } })];
@@ -127,6 +142,24 @@ describe("an AppDatabase with existingDatabase, on PostgreSQL without a superuse
     assert.deepEqual(await stack.secret(), { DB_USER: wiki.name, DB_PASSWORD: "first" });
   });
 
+  it("does not restore a disabled login after the component has left the existing database", async () => {
+    const wiki = await HandMadeDatabase.create(stack);
+    await stack.cluster.createSecret("staging", "orders", wiki.login);
+    await stack.succeed([wiki.declaration({ adoptSecret: true })], quick);
+    await wiki.asSuperuser(`ALTER ROLE ${wiki.name} NOLOGIN`);
+    const own = [appDatabase({ adoptSecret: true })];
+    await stack.succeed(own, { ...quick, leaveData: { [wiki.name]: "orders" } });
+    const before = await stack.state();
+    await stack.succeed(own, quick);
+    assert.deepEqual(await stack.state(), before);
+
+    const stopped = await stack.fail([], { ...quick, command: "destroy" });
+    assertCode(stopped, "RoleDisabled", `role ${wiki.name},`);
+    await wiki.asSuperuser(statementsIn(stopped));
+    await stack.succeed([], { ...quick, command: "destroy" });
+    assert.deepEqual(await stack.secret(), wiki.login);
+  });
+
   it("lets a removal pass once the backup of the adopted Secret is deleted", async () => {
     const wiki = await HandMadeDatabase.create(stack);
     await stack.cluster.createSecret("staging", "orders", wiki.login);
@@ -141,7 +174,12 @@ describe("an AppDatabase with existingDatabase, on PostgreSQL without a superuse
     const [wiki, other] = [await HandMadeDatabase.create(stack), await HandMadeDatabase.create(stack)];
     await stack.succeed([wiki.declaration()], quick);
     for (const existingDatabase of [{ $output: null }, { name: { $output: null }, role: wiki.name }])
-      assertCode(await stack.fail([appDatabase({ existingDatabase })]), "MissingOutput", "existingDatabase");
+      assertCode(
+        await stack.fail([appDatabase({ existingDatabase })]),
+        "MissingOutput",
+        "existingDatabase",
+        perStack,
+      );
     const leaving = await stack.fail([appDatabase()]);
     assertCode(leaving, "DataLeftBehind", "change to existingDatabase", perStack);
     assert.doesNotMatch(leaving, /existingDeploymentId/);
