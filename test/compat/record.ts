@@ -16,6 +16,10 @@ import { query } from "../support/drivers/postgres-query";
 import { describeApi } from "./api/describe-api";
 import { writeReleasedApi } from "./api/released";
 import { formatReport } from "./api/report";
+import { recordExistingLogins, recordSidecar } from "./recording/drivers";
+import { deployHistories } from "./recording/histories";
+import { deployAndMove } from "./recording/moved";
+import { startPod } from "./recording/workloads";
 import { Checkout } from "./support/checkout";
 import { DatabaseServer } from "./support/database-server";
 import { provisionBuckets, provisionDatabases, startPostgresDriver, startS3Driver } from "./support/drivers";
@@ -74,6 +78,19 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     fixtures.write("apps", await recordStack(release, sandbox));
   },
 
+  async histories(release, fixtures) {
+    const sandbox = await startSandbox(release, "histories", "minio");
+    await deployHistories(release, sandbox);
+    fixtures.write("histories", await recordStack(release, sandbox));
+  },
+
+  async moved(release, fixtures) {
+    const sandbox = await startSandbox(release, "moved", "minio");
+    await createClasses(release, sandbox, { gold: "Delete" }, "keys");
+    await deployAndMove(release, sandbox);
+    fixtures.write("moved", await recordStack(release, sandbox));
+  },
+
   minio: (release, fixtures) => recordProgram(release, fixtures, "minio"),
   garage: (release, fixtures) => recordProgram(release, fixtures, "garage"),
   ceph: (release, fixtures) => recordProgram(release, fixtures, "ceph"),
@@ -85,6 +102,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     const up = ["up", "--yes", "--skip-preview", "--continue-on-error"];
     const update = (UPDATE: string) => ({ UPDATE, S3_DRIVER_S3_ENDPOINT: proxy.endpoint });
     await sandbox.stack.succeed(up, update("1"));
+    const removePod = await startPod(sandbox, "not-revoked");
     proxy.actionFor = (request) => (isRevoke(request) ? "refuse" : "pass");
     await sandbox.stack.fail(up, update("2"));
     proxy.actionFor = (request) =>
@@ -94,6 +112,7 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
           ? "lose reply"
           : "pass";
     await sandbox.stack.fail(up, update("3"));
+    await removePod();
     proxy.actionFor = () => "pass";
     await sandbox.store.s3.putBucketLifecycleConfiguration({
       Bucket: "drifted",
@@ -129,7 +148,12 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
     );
     await postgres.revoke("sessions", "former");
 
-    fixtures.write("drivers", { store: await store.capture(), databases: await databases.capture() });
+    fixtures.write("drivers", {
+      store: await store.capture(),
+      databases: await databases.capture(),
+      sidecar: await recordSidecar(release),
+      existing: await recordExistingLogins(release),
+    });
     for (const running of [s3, postgres, proxy, store, databases]) await running.stop();
   },
 
@@ -141,13 +165,20 @@ const parts: Readonly<Record<string, (release: Checkout, fixtures: Fixtures) => 
   },
 };
 
-/** Runs an update that replaces a retained bucket. Releases after 0.11.0 need that move in the configuration. */
+/** Runs an update in which resources switch to other data, which needs each move in the configuration. */
 async function upLeavingData({ stack }: Sandbox, variables?: Record<string, string>): Promise<void> {
-  const { text } = await stack.run(["preview"], variables);
-  const isStopped = leaveDataCommand.test(text);
-  if (isStopped) await runPrintedCommand(stack, text);
+  const commands = new Set<string>();
+  for (;;) {
+    const { text } = await stack.run(["preview"], variables);
+    const printed = new Set(text.match(new RegExp(leaveDataCommand, "g"))).difference(commands);
+    if (printed.size === 0) break;
+    for (const command of printed) {
+      commands.add(command);
+      await runPrintedCommand(stack, command);
+    }
+  }
   await stack.up(variables);
-  if (isStopped) await stack.succeed(["config", "rm", "cosi:leaveData"]);
+  if (commands.size > 0) await stack.succeed(["config", "rm", "cosi:leaveData"]);
 }
 
 /** Gives a bucket as many tags as MinIO allows. */

@@ -20,8 +20,15 @@ import type { Change, Providers, Stored } from "./providers";
 /** The stack of every fixture. */
 export const names = { organization: "organization", project: "program", stack: "test" };
 
-/** Without `aliasSpecs`, the SDK resolves aliases to URNs itself. */
-const features = ["secrets", "resourceReferences", "outputValues", "deletedWith", "replaceWith"];
+/** Without `aliasSpecs`, the SDK resolves aliases to URNs itself. Transforms are accepted, but never called. */
+const features = [
+  "secrets",
+  "resourceReferences",
+  "outputValues",
+  "deletedWith",
+  "replaceWith",
+  "transforms",
+];
 
 interface Entry extends Partial<Stored> {
   readonly urn: string;

@@ -10,8 +10,9 @@ import { Providers } from "./providers";
 
 const load = createRequire(__filename);
 // The SDK omits these functions from its type declarations.
-const { withLocalStorage } = load("@pulumi/pulumi/runtime/state") as {
+const { withLocalStorage, getStore } = load("@pulumi/pulumi/runtime/state") as {
   withLocalStorage: <T>(action: () => T) => T;
+  getStore: () => { callbacks?: { shutdown(): void } };
 };
 const { awaitFeatureSupport, waitForRPCs } = load("@pulumi/pulumi/runtime/settings") as Record<
   "awaitFeatureSupport" | "waitForRPCs",
@@ -45,6 +46,7 @@ async function run(program: string, monitorAddress: string): Promise<void> {
     return Promise.resolve();
   });
   await waitForRPCs();
+  getStore().callbacks?.shutdown();
 }
 
 /** The variables that the program read when it was recorded. `ObjectStore` and `DatabaseServer` set them. */

@@ -7,6 +7,7 @@ import { DatabaseServer } from "../support/database-server";
 import {
   provisionBuckets,
   provisionDatabases,
+  sidecarRequests,
   startPostgresDriver,
   startS3Driver,
   type PostgresDriver,
@@ -122,6 +123,56 @@ for (const { versions, recorded } of servers) {
       await query(databases.server, "DROP TABLE items", "orders");
       for (const database of ["orders", "sessions"]) await driver.delete(database);
       assert.deepEqual(await databases.inventory(), []);
+    });
+  });
+}
+
+for (const { version, sidecar, existing } of recordings) {
+  if (sidecar === undefined || existing === undefined) continue;
+  describe(`the drivers' other records of release ${version}`, function () {
+    this.timeout(180_000);
+    const stops: (() => Promise<void>)[] = [];
+    afterEach(async () => {
+      for (const stop of stops.splice(0)) await stop();
+    });
+
+    it("are kept by the repeated calls of a v1alpha2 sidecar, and removed only with their parameters", async () => {
+      const store = await ObjectStore.start();
+      stops.unshift(() => store.stop());
+      await store.restore(sidecar);
+      const driver = await startS3Driver(Checkout.current, store.environment);
+      stops.unshift(driver.stop);
+      const { bucket, account } = sidecarRequests;
+      const before = await store.capture();
+      await driver.sidecar.create(...bucket);
+      await rejectionOf(driver.sidecar.grant(bucket[0], ...account), status.ALREADY_EXISTS);
+      await rejectionOf(driver.sidecar.revoke(bucket[0], account[0]), status.FAILED_PRECONDITION);
+      assert.deepEqual(await store.capture(), before);
+
+      await driver.sidecar.revoke(bucket[0], ...account);
+      await store.s3.putObject({ Bucket: bucket[0], Key: "data", Body: "data" });
+      await driver.sidecar.delete(...bucket);
+      assert.deepEqual(await store.inventory(), []);
+    });
+
+    it("let the logins of an existing database be finished and revoked, which keeps that database", async () => {
+      const databases = await DatabaseServer.start();
+      stops.unshift(() => databases.stop());
+      await databases.restore(existing);
+      const driver = await startPostgresDriver(Checkout.current, databases.environment);
+      stops.unshift(driver.stop);
+      const trials = () =>
+        query(
+          databases.server,
+          "SELECT rolname FROM pg_roles WHERE shobj_description(oid, 'pg_authid') LIKE '%isTrial%'",
+        );
+      assert.deepEqual(await trials(), [{ rolname: "unchecked" }]);
+      await rejectionOf(driver.grant("wiki", "editors", otherOwner), status.ALREADY_EXISTS);
+      for (const login of ["editors", "unchecked"]) await driver.grant("wiki", login);
+      assert.deepEqual(await trials(), []);
+
+      for (const login of ["editors", "unchecked"]) await driver.revoke("wiki", login);
+      assert.deepEqual(await databases.inventory(), ["database wiki", "role wiki"]);
     });
   });
 }

@@ -1,11 +1,11 @@
 // Recorded in three updates: the first succeeds, the second cannot revoke, and the third cannot create, grant, record
-// a policy or apply a parameter. A refresh then finds an edited lifecycle rule.
+// a policy or apply a parameter. A refresh then finds an edited lifecycle rule. A Pod holds the key that is not revoked.
 const { env } = require("node:process");
 const cosi = require("pulumi-cosi");
 
 const { objectstorage, objectbucket, cosi20200708: july, cosi20200227: february } = cosi;
 const update = Number(env.UPDATE ?? 3);
-const rotatedIn = (number) => ({ trigger: update >= number ? "second" : "first" });
+const rotatedIn = (number) => ({ trigger: update >= number ? "second" : "first", waitSeconds: 0 });
 const namespace = "shop";
 const protocols = ["S3"];
 const driverArgs = { command: ["cosi-driver-s3"], retryBudgetSeconds: 2 };

@@ -8,6 +8,7 @@ import { createRunFolder } from "../../../tools/local/run-folder";
 import { promised, type Params } from "../../drivers/common/support/calls";
 import { ControllerClient } from "../../drivers/s3/support/controller-client";
 import { HandlersClient } from "../../drivers/s3/support/handlers-client";
+import { V1alpha2Client } from "../../drivers/s3/support/v1alpha2-client";
 import type { Checkout } from "./checkout";
 
 /** Parameters of the recorded buckets, databases and accounts, by name. Older fixtures depend on them: only add. */
@@ -18,6 +19,8 @@ const parameters: Readonly<Record<string, Params>> = {
   sessions: { onDelete: "drop", connectionLimit: "20" },
   analyst: { mode: "readonly" },
   migrator: { mode: "admin" },
+  editors: { existingRole: "wiki" },
+  unchecked: { existingRole: "wiki" },
 };
 
 const recordedOwner = "a".repeat(32);
@@ -29,10 +32,12 @@ export type PostgresDriver = Awaited<ReturnType<typeof startPostgresDriver>>;
 export async function startS3Driver(checkout: Checkout, env: Params) {
   const { socket, call, stop } = await start(checkout.bin("cosi-driver-s3"), "COSI_ENDPOINT", env);
   const [client202007, client202002] = [new ControllerClient(socket), new HandlersClient(socket)];
+  const sidecar = new V1alpha2Client(`unix://${socket}`);
   const service = cosi.ProvisionerService;
   const authenticationType = cosi.AuthenticationType.Key;
   const access202007 = { permissions: { "cosi.io/bucket-access": "web", allow: "read" } };
   return {
+    sidecar,
     create: (name: string, owner?: string) => call(service.driverCreateBucket, named(name), owner),
     grant: (bucketId: string, name: string, owner?: string) =>
       call(service.driverGrantBucketAccess, { bucketId, authenticationType, ...named(name) }, owner),
@@ -55,6 +60,7 @@ export async function startS3Driver(checkout: Checkout, env: Params) {
     stop: async () => {
       client202007.close();
       client202002.close();
+      sidecar.close();
       await stop();
     },
   };
@@ -62,7 +68,10 @@ export async function startS3Driver(checkout: Checkout, env: Params) {
 
 /** Runs a checkout's `deployment-driver-postgres`. */
 export async function startPostgresDriver(checkout: Checkout, env: Params) {
-  const { call, stop } = await start(checkout.bin("deployment-driver-postgres"), "Deployment_ENDPOINT", env);
+  const { call, stop } = await start(checkout.bin("deployment-driver-postgres"), "Deployment_ENDPOINT", {
+    ...env,
+    POSTGRES_DRIVER_EXISTING_DATABASES: "wiki:wiki",
+  });
   const service = deployment.ProvisionerService;
   const authenticationType = deployment.AuthenticationType.Key;
   return {
@@ -90,6 +99,12 @@ export async function provisionDatabases(driver: PostgresDriver): Promise<void> 
   for (const name of ["orders", "sessions"]) await driver.create(name);
   for (const name of ["app", "analyst", "migrator"]) await driver.grant("orders", name);
 }
+
+/** The bucket and the account of a sidecar, with their parameters. */
+export const sidecarRequests = {
+  bucket: ["bc-photos", { emptyOnDelete: "true" }],
+  account: ["ba-web", { allowDelete: "false" }],
+} as const;
 
 function named(name: string) {
   return { name, parameters: new Map(Object.entries(parameters[name] ?? {})) };

@@ -5,10 +5,12 @@ import { Fixtures } from "./fixtures";
 describe("the stacks that test:integration runs on real servers", () => {
   const newest = Fixtures.all().at(-1) ?? assert.fail();
 
-  it("include every stack of the newest release, with a refresh, a destroy and an update", () => {
+  it("include every stack of the newest release, with a destroy, and all but two with a refresh and an update", () => {
     for (const name of newest.stacks()) {
       const { steps } = extentOf(newest.version, name);
-      for (const step of ["refresh", "destroy", "update"] as const) assert.ok(steps.includes(step), name);
+      assert.ok(steps.includes("destroy"), name);
+      if (name === "histories" || name === "moved") continue;
+      for (const step of ["refresh", "update"] as const) assert.ok(steps.includes(step), name);
     }
   });
 

@@ -43,5 +43,7 @@ export function extentOf(version: string, name: StackName, newest = Fixtures.all
   // These have only dynamic resources, and the apps stack takes the same types through the CLI.
   if (name === "minio" || name === "garage" || name === "ceph")
     return { steps: changes, engine: "simulated" };
+  // These add only rare formats to the types of the other stacks, so `test:full` runs their other steps.
+  if (name === "histories" || name === "moved") return { steps: ["destroy"], engine: "simulated" };
   return { steps: ["preview", ...changes], engine: name === "controller" ? "simulated" : "cli" };
 }

@@ -16,12 +16,28 @@ export interface StackFixture extends StackSnapshot {
 }
 
 /** The stacks that have nothing left to do. Older releases lack some of them. */
-const settledStacks = ["complete", "controller", "apps", "minio", "garage", "ceph"] as const;
+const settledStacks = [
+  "complete",
+  "controller",
+  "apps",
+  "minio",
+  "garage",
+  "ceph",
+  "histories",
+  "moved",
+] as const;
 
 export type StackName = (typeof settledStacks)[number] | "interrupted" | "plugin";
 
 interface Contents extends Record<StackName, StackFixture> {
-  readonly drivers: { readonly store: StoreSnapshot; readonly databases: DatabaseSnapshot };
+  readonly drivers: {
+    readonly store: StoreSnapshot;
+    readonly databases: DatabaseSnapshot;
+    /** What the calls of a sidecar of COSI v1alpha2 have written. Absent up to 0.12.0, like the next one. */
+    readonly sidecar?: StoreSnapshot;
+    /** An existing database with its logins. */
+    readonly existing?: DatabaseSnapshot;
+  };
 }
 
 const root = path.join(__dirname, "..", "fixtures");

@@ -4,17 +4,15 @@ import * as path from "node:path";
 import { isRecord } from "../../../provider/util/values";
 import { Stack, type ExportedResource } from "../../../tools/local/stack";
 import type { StoreName } from "../../../tools/local/store";
-import { FakeRookProvisioner } from "../../support/models/controller-mode/fake-rook-provisioner";
-import { StandInController } from "../../support/models/controller-mode/stand-in-controller";
-import { StandInOperator } from "../../support/models/controller-mode/stand-in-operator";
 import type { FakeKubelet } from "../../support/fake-kubelet";
 import { quickProgram } from "../../support/programs/program";
-import { startStoreDriver } from "../../support/stores/store-driver";
 import type { Checkout } from "./checkout";
 import { Cluster, type ClusterSnapshot } from "./cluster";
+import { startControllers, type Controllers } from "./controllers";
 import { DatabaseServer, type DatabaseSnapshot } from "./database-server";
 import { ObjectStore, type AccountKey, type StoreSnapshot } from "./object-store";
 import { startServices } from "./services";
+import { Vendor, type VendorSnapshot } from "./vendor";
 import { withOverlapsSince } from "./waiting-keys";
 
 /** The output of `pulumi stack export --show-secrets`. */
@@ -31,6 +29,7 @@ export interface StackSnapshot {
   readonly databases: DatabaseSnapshot;
   readonly databaseIdentity?: Readonly<Record<string, string>>;
   readonly hasController?: boolean;
+  readonly vendor?: VendorSnapshot | undefined;
 }
 
 const project = `name: program
@@ -50,11 +49,12 @@ export class Sandbox {
     readonly store: ObjectStore,
     private readonly databaseServer: DatabaseServer | undefined,
     private readonly kubelet: FakeKubelet | undefined,
+    private readonly vendor: Vendor | undefined,
     private readonly ownsCluster: boolean,
   ) {}
 
   readonly #startedAt = new Date();
-  #stopController: (() => Promise<void>) | undefined;
+  #controllers: Controllers | undefined;
 
   get databases(): DatabaseServer {
     return this.databaseServer ?? assert.fail("This sandbox has no database server.");
@@ -62,7 +62,8 @@ export class Sandbox {
 
   /**
    * If the program reads `TOKEN_ISSUER`, the store trusts the ServiceAccount tokens of the cluster. If a Driver has a
-   * `service`, the servers are also behind Services. PostgreSQL trusts the program's `clientCertificate`.
+   * `service`, the servers are also behind Services. PostgreSQL trusts the program's `clientCertificate`. A Driver
+   * named `vendor` reaches a fake through `COSI_ENDPOINT`.
    */
   static async start(
     checkout: Checkout,
@@ -85,12 +86,14 @@ export class Sandbox {
       databases !== undefined && program.includes("service: {")
         ? await startServices(cluster, store, databases)
         : undefined;
+    const vendor = program.includes('Driver("vendor"') ? await Vendor.start() : undefined;
     const stack = await Stack.create(
       { source: "" },
       {
         ...store.environment,
         ...store.programEnvironment,
         ...databases?.environment,
+        ...vendor?.environment,
         ...quickProgram,
         KUBECONFIG: cluster.plane.kubeconfig,
         PULUMI_CONFIG_PASSPHRASE: "compatibility-test",
@@ -110,7 +113,7 @@ export class Sandbox {
     }
     fs.mkdirSync(file("plugins"));
     fs.symlinkSync(checkout.bin("pulumi-resource-cosi"), file("plugins/pulumi-resource-cosi"));
-    return new Sandbox(program, stack, cluster, store, databases, kubelet, shared === undefined);
+    return new Sandbox(program, stack, cluster, store, databases, kubelet, vendor, shared === undefined);
   }
 
   static async restore(
@@ -127,6 +130,7 @@ export class Sandbox {
       sandbox.databaseServer?.restore(databases),
       sandbox.importState(sandbox.stateOf(snapshot)),
     ]);
+    if (snapshot.vendor !== undefined) sandbox.vendor?.restore(snapshot.vendor);
     if (snapshot.hasController) await sandbox.startController();
     return sandbox;
   }
@@ -149,18 +153,9 @@ export class Sandbox {
     return { ...snapshot, state, store, databaseIdentity: this.databaseServer?.identity ?? {} };
   }
 
-  /** Starts the stand-in for COSI's controller and Rook. The CRDs must exist. */
-  async startController(): Promise<void> {
-    const driver = await startStoreDriver(this.store.server, { env: this.store.environment });
-    const client = await this.cluster.client();
-    const operator = new StandInOperator(client, new FakeRookProvisioner(this.store.server, driver));
-    await operator.resume();
-    const controller = new StandInController(client, driver, operator);
-    await controller.start(this.cluster.plane.kubeconfig);
-    this.#stopController = async () => {
-      await controller.setBehavior("stuck");
-      await driver.stop();
-    };
+  /** See {@link startControllers}. */
+  async startController(): Promise<Controllers> {
+    return (this.#controllers = await startControllers(this.cluster, this.store));
   }
 
   async capture(): Promise<StackSnapshot> {
@@ -171,7 +166,8 @@ export class Sandbox {
       store: await this.store.capture(),
       databases: await this.databases.capture(),
       databaseIdentity: this.databases.identity,
-      hasController: this.#stopController !== undefined,
+      hasController: this.#controllers !== undefined,
+      vendor: this.vendor?.capture(),
     };
   }
 
@@ -204,6 +200,7 @@ export class Sandbox {
       ...Object.keys(await this.cluster.capture()).sort(),
       ...(await this.store.inventory()),
       ...((await this.databaseServer?.inventory()) ?? []),
+      ...(this.vendor?.inventory() ?? []),
     ];
   }
 
@@ -213,7 +210,8 @@ export class Sandbox {
   }
 
   async stop(): Promise<void> {
-    await this.#stopController?.();
+    await this.#controllers?.stop();
+    this.vendor?.stop();
     await this.kubelet?.stop();
     await Promise.all([this.stack.remove(), this.store.stop(), this.databaseServer?.stop()]);
     if (this.ownsCluster) await this.cluster.stop();

@@ -24,8 +24,10 @@ const files = {
   garage: "smaller-stacks",
   ceph: "smaller-stacks",
   interrupted: "smaller-stacks",
-  // It comes last, because a stopped stand-in controller still watches the API server.
+  histories: "smaller-stacks",
+  // These come last, because a stopped stand-in controller still watches the API server.
   controller: "smaller-stacks",
+  moved: "smaller-stacks",
 } as const satisfies Record<Exclude<StackName, "plugin">, string>;
 
 /** The recorded stacks. Those of one name are neighbours, because they can share an API server. */

@@ -287,10 +287,10 @@ interface ProcessResult {
 }
 
 /** Puts the package's CLI where npm links it in a checkout, or a stub with the given result. */
-export function linkCli(checkout: string, stub?: ProcessResult): void {
+export function linkCli(checkout: string, stub?: ProcessResult, main = cli): void {
   const script =
     stub === undefined
-      ? `exec "${process.execPath}" "${cli}" "$@"\n`
+      ? `exec "${process.execPath}" "${main}" "$@"\n`
       : `cat "$0.out"; cat "$0.err" >&2; exit ${stub.code}\n`;
   const modules = path.join(checkout, "node_modules");
   // The link leads to the repository. Modules still resolve from the parent folder.

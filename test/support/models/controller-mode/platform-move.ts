@@ -6,18 +6,25 @@ import { Page } from "../../docs/page";
 import { runProgram } from "../../packaging/installed-package";
 import type { ControllerEnvironment } from "./environment";
 
+interface Servers extends Pick<ControllerEnvironment, "controller" | "v1alpha2"> {
+  readonly store: { readonly folder: string };
+  readonly cluster: { readonly plane: { readonly kubeconfig: string } };
+}
+
 /** Runs the commands of docs/cosi-upgrade.md as they are, in a shell with the real kubectl. */
 export class PlatformMove {
   readonly #blocks = new Page("docs/cosi-upgrade.md").blocks("sh");
   readonly #folder: string;
 
+  /** @param cli The file of another build's `pulumi-cosi` command. */
   constructor(
-    private readonly env: ControllerEnvironment,
+    private readonly env: Servers,
     private readonly kubectl: string,
+    cli?: string,
   ) {
     this.#folder = path.join(env.store.folder, "platform");
     fs.mkdirSync(path.join(this.#folder, "node_modules"), { recursive: true });
-    linkCli(this.#folder);
+    linkCli(this.#folder, undefined, cli);
   }
 
   /** Runs the page's first block that contains `part`. */
