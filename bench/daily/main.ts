@@ -4,13 +4,26 @@ import { parseArgs } from "node:util";
 import { errorText } from "../../provider/util/error-text";
 import { Checkout } from "../../test/compat/support/checkout";
 import { toolBuilds } from "../report/tool-builds";
+import { firstUp } from "./first-up";
 import { preview } from "./preview";
 import { review } from "./review";
 import { rotations } from "./rotations";
+import { search } from "./search";
 import { startup } from "./startup";
 import { unchanged } from "./unchanged";
 
-const scenarios = new Map(Object.entries({ startup, unchanged, preview, review, rotations }));
+const scenarios = new Map(
+  Object.entries({
+    buckets: firstUp("app-buckets"),
+    claims: firstUp("claims"),
+    search,
+    startup,
+    unchanged,
+    preview,
+    review,
+    rotations,
+  }),
+);
 
 const usage = `Usage: npm run bench:daily -- [--against <built checkout>] [--pulumi <other CLI>] [scenario[=size] ...]
 Scenarios: ${[...scenarios].map(([name, { defaultSize }]) => `${name}=${defaultSize}`).join(" ")}`;
