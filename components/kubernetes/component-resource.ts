@@ -7,6 +7,8 @@ import { rejectDeletedWith } from "../../provider/pulumi/resource-options";
 import {
   appendTransformation,
   internalsOf,
+  registerWithoutTraces,
+  saveTraceSettings,
   transformationCount,
   valueWithoutDependencies,
 } from "../../provider/pulumi/sdk-workarounds";
@@ -37,6 +39,10 @@ const registrations = new WeakMap<pulumi.Resource, Registration>();
 
 /** Base class of the components. */
 export abstract class ComponentResource extends pulumi.ComponentResource {
+  static {
+    registerWithoutTraces(this.prototype);
+  }
+
   protected constructor(type: string, name: string, given: pulumi.ComponentResourceOptions | undefined) {
     const opts = given ?? {};
     const className = classNameOf(type);
@@ -45,7 +51,12 @@ export abstract class ComponentResource extends pulumi.ComponentResource {
     warnOfComponentOptions(type, name, opts);
     const registration: Registration = { type, name, opts, ineffective: [], descendants: [] };
     const transformations = [recording(registration), ...(opts.transformations ?? [])];
-    super(type, name, {}, { ...neverReplaced(opts), transformations });
+    const restoreTraceSettings = saveTraceSettings();
+    try {
+      super(type, name, {}, { ...neverReplaced(opts), transformations });
+    } finally {
+      restoreTraceSettings();
+    }
     registrations.set(this, registration);
     warnOfLateHook(className, name, registration.opts);
     beginComponent(this);

@@ -4,6 +4,7 @@ import { isRecord } from "../../provider/util/values";
 import { withInheritedAliases } from "../../provider/pulumi/aliased";
 import { derive, withoutEmptySecrets } from "../../provider/pulumi/derive";
 import type { DeepInput } from "../../provider/pulumi/resource";
+import { registerWithoutTraces, saveTraceSettings } from "../../provider/pulumi/sdk-workarounds";
 import { DeletionGuard } from "../../provider/resources/kubernetes/deletion-guard";
 import { NameGuard, type NameGuardArgs } from "../../provider/resources/kubernetes/name-guard";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
@@ -119,6 +120,22 @@ export interface WrittenObject extends pulumi.CustomResource {
   readonly metadata: pulumi.Output<{ readonly uid: string; readonly namespace: string }>;
 }
 
+/** Its component's stack trace has the program's line. */
+class UntracedObject extends k8s.apiextensions.CustomResource {
+  static {
+    registerWithoutTraces(this.prototype);
+  }
+
+  constructor(...args: ConstructorParameters<typeof k8s.apiextensions.CustomResource>) {
+    const restoreTraceSettings = saveTraceSettings();
+    try {
+      super(...args);
+    } finally {
+      restoreTraceSettings();
+    }
+  }
+}
+
 /** Field manager for declared fields. Dynamic resources use another one, so neither removes the other's fields. */
 const programManager = "pulumi-cosi-program";
 
@@ -209,7 +226,7 @@ export function customResource(
     customTimeouts: { delete: deleteTimeout },
     ...(provider === undefined ? {} : { provider }),
   };
-  return new k8s.apiextensions.CustomResource(
+  return new UntracedObject(
     logicalName,
     { apiVersion, kind, metadata, ...withoutEmptySecrets(fields) },
     withInheritedAliases(`kubernetes:${apiVersion}:${kind}`, logicalName, opts),

@@ -1,6 +1,7 @@
 // Code that relies on undocumented behavior of @pulumi/pulumi. Review it when upgrading the SDK, along with
 // `engineAddress` in util/host-process.ts, which the driver and Kubernetes layers need.
 import { AsyncLocalStorage } from "node:async_hooks";
+import * as path from "node:path";
 import { setImmediate } from "node:timers/promises";
 import * as pulumi from "@pulumi/pulumi";
 import { isGrpcError } from "@pulumi/pulumi/errors";
@@ -141,8 +142,8 @@ export function dependingOnlyOn<T>(
  * Makes the SDK's constructor register the resources of a class without stack traces. It captures four for each
  * property to diagnose promise leaks, which is most of a large program's time and memory.
  *
- * The SDK also stores one trace in each resource's state, which every checkpoint writes again. For a child of one of our
- * components, that trace only adds this package's files to the component's own, so the child gets none. The SDK ignores
+ * The SDK also stores one trace in each resource's state, which every checkpoint writes again. That trace keeps only the
+ * program's frames. A child of one of our components would repeat those of the component, so it gets none. The SDK ignores
  * the limit for this trace, but takes its frames from V8's formatter.
  *
  * The constructor sets `__protect` after the parent, and after it has run the transformations, so their errors keep their
@@ -159,9 +160,33 @@ export function registerWithoutTraces(prototype: pulumi.Resource): void {
       });
       if ((process.env["PULUMI_DEBUG_PROMISE_LEAKS"] ?? "") !== "") return;
       Error.stackTraceLimit = 0;
-      if (isInOwnComponent(this)) Error.prepareStackTrace = String;
+      Error.prepareStackTrace = isInOwnComponent(this) ? String : programFramesOnly();
     },
   });
+}
+
+/** The folders of Node.js, the SDK, ts-node and this package. */
+const libraryFolders = [
+  "node:",
+  `${path.sep}@pulumi${path.sep}pulumi${path.sep}`,
+  `${path.sep}ts-node${path.sep}`,
+  ...["provider", "components"].map((folder) => path.join(__dirname, "..", "..", folder, path.sep)),
+];
+
+/** The SDK takes the sixth frame as the resource's position, and stores no position for a frame that it cannot parse. */
+const framesBeforePosition = "\n    at <library>".repeat(5);
+
+/** Wraps V8's present formatter, which may apply source maps. */
+function programFramesOnly(): (error: Error, sites: NodeJS.CallSite[]) => string {
+  const format: unknown = Reflect.get(Error, "prepareStackTrace");
+  return (error, sites) => {
+    const own = sites.filter((site) => {
+      const file = site.getFileName();
+      return file && !libraryFolders.some((folder) => file.includes(folder));
+    });
+    if (own.length === 0 || typeof format !== "function") return String(error);
+    return String(Reflect.apply(format, Error, [error, own])).replace("\n", `${framesBeforePosition}\n`);
+  };
 }
 
 /** Returns a function that undoes the changes of {@link registerWithoutTraces}. */
