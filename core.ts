@@ -19,7 +19,7 @@ export {
 export type { RevokeNotFound } from "./provider/keys/not-found";
 export type { Kubeconfig } from "./provider/pulumi/cluster-input";
 export type { OrNone, Suggested } from "./provider/util/suggested";
-export type { DeletionPolicy } from "./provider/resources/bucket/state";
+export type { DeletionPolicy } from "./provider/deletion/decision";
 export type {
   AccessMode,
   AnonymousAccess,

@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import { Deployment } from "../../provider/resources/deployment/deployment";
 import {
   databaseSettingNames,

@@ -6,7 +6,7 @@ import type {
   ExistingBucketAccount,
 } from "../../provider/resources/bucket-access/bucket-access";
 import type { Bucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { OrNone } from "../../provider/util/suggested";
 import type { ClusterArgs } from "../kubernetes/installation";

@@ -8,7 +8,7 @@ import type {
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { BucketArgs } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import { select } from "../../provider/util/select";
 import { retainedByClass } from "../kubernetes/class-policy";
 import { asInput, modelInputs, type ObjectScope } from "../kubernetes/custom-resource";

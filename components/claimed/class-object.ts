@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import type { AuthenticationType } from "../../provider/contracts/contract";
 import type { KubernetesKind } from "../../provider/kubernetes/object";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import { digest } from "../../provider/util/values";
 import { declareClassPolicy } from "../kubernetes/class-policy";
 import { rejectInMode } from "../kubernetes/controller-mode";

@@ -5,7 +5,7 @@ import type { ReleasePolicy } from "../../provider/models/cosi-proposals/protoco
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import { resolveProvisioner } from "../cosi-proposals/driver-name";
 import { policyWarnings, retainOnly, validReleasePolicy } from "../cosi-proposals/values";

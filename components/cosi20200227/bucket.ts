@@ -17,7 +17,7 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/keys/not-found";
 import { select } from "../../provider/util/select";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import { nameOfDriver } from "../cosi-proposals/driver-name";
 import { backendName, isSet, validPrefix, validProtocol, type ObjectOutputs } from "../cosi-proposals/values";

@@ -10,7 +10,7 @@ import {
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import { policyWarnings, validProtocol, validReleasePolicy } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";

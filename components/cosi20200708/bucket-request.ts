@@ -8,7 +8,7 @@ import type { BucketClassCopy } from "../../provider/models/cosi-2020-07/specs";
 import { protocolOf, type ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
 import type { Suggested } from "../../provider/util/suggested";

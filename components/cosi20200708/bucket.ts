@@ -1,7 +1,7 @@
 import * as pulumi from "@pulumi/pulumi";
 import { AdminBucket } from "../../provider/models/cosi-2020-07/admin-bucket";
 import type { ApiProtocol } from "../../provider/models/cosi-proposals/protocols";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import { retainOnly } from "../cosi-proposals/values";
 import { ComponentResource } from "../kubernetes/component-resource";

@@ -1,5 +1,5 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
 import type { ClassDriverArgs } from "../claimed/class-driver";

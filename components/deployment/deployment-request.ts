@@ -5,7 +5,7 @@ import { decidingText } from "../../provider/pulumi/inputs/limits";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import {
   bindingIgnorePaths,

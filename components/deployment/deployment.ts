@@ -2,7 +2,7 @@ import type * as pulumi from "@pulumi/pulumi";
 import { reservation } from "../../provider/pulumi/inputs/limits";
 import { Deployment as DriverDeployment } from "../../provider/resources/deployment/deployment";
 import { select } from "../../provider/util/select";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";
 import { rejectWithSource, requireDriver, resolveStaticClass, type StaticSource } from "../claimed/source";

@@ -40,12 +40,13 @@ export function install(args: InstallArgs = {}, opts?: InstallOptions): void {
   installations.install(rest, { model: modelNameOf(group) }, opts);
 }
 
-/** A component's scope, with the kinds of the installed API group. */
+/** A component's scope, with the kinds of the installed API group. @internal */
 export interface Scope extends ObjectScope {
   readonly kinds: Kinds;
   readonly api: ClaimedApi;
 }
 
+/** @internal */
 export function createScope(args: ScopeArgs): Scope {
   const scope = componentScope(installations, args);
   const kinds = kindsOfModel(scope.installation.model);

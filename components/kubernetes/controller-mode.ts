@@ -108,7 +108,7 @@ export function controlledOptions(
   };
 }
 
-/** Inputs of the component's own Secret or ConfigMap. The claim owns it, because a rotation replaces the access. */
+/** Inputs of the component's own Secret or ConfigMap. The claim owns it, because a rotation replaces the access. @internal */
 export function workloadObject(
   scope: ObjectScope,
   { apiVersion, kind }: KubernetesKind,

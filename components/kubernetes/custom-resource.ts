@@ -58,6 +58,7 @@ export interface ObjectScope extends NamedComponent {
   readonly provider: pulumi.ProviderResource | undefined;
 }
 
+/** @internal */
 export interface GuardArgs extends Pick<
   NameGuardArgs,
   | "namespace"
@@ -76,7 +77,7 @@ export interface GuardArgs extends Pick<
   readonly remembered?: Record<string, pulumi.Input<string>>;
 }
 
-/** A name that the component may write an object to. */
+/** A name that the component may write an object to. @internal */
 export interface GuardedName {
   readonly resource: NameGuard;
   readonly kind: KubernetesKind;
@@ -142,7 +143,7 @@ const programManager = "pulumi-cosi-program";
 /** A longer delete is blocked by a foreign finalizer, which the timeout error names. */
 const deleteTimeout = "90s";
 
-/** Checks that a name is free or owned by this stack before anything is written. */
+/** Checks that a name is free or owned by this stack before anything is written. @internal */
 export function guardName(
   scope: ObjectScope,
   kind: KubernetesKind,
@@ -178,12 +179,14 @@ function controllerAlias({ apiVersion, kind }: KubernetesKind): pulumi.ResourceO
 /**
  * The name of an object, such as a class, whose replacement must not replace the resources that refer to it. Only a
  * default name depends on a resource: the guard that preserves it.
+ *
+ * @internal
  */
 export function stableName(guard: GuardedName, { name }: MetadataArgs): pulumi.Output<string> {
   return pulumi.output(name ?? guard.name);
 }
 
-/** Creates an object with this stack's ownership annotations. */
+/** Creates an object with this stack's ownership annotations. @internal */
 export function customResource(
   scope: ObjectScope,
   guard: GuardedName,
@@ -236,6 +239,8 @@ export function customResource(
 /**
  * Creates an object that has no driver resource, such as a class or a role. No bucket or access verifies its
  * ownership before it is deleted, so a DeletionGuard does.
+ *
+ * @internal
  */
 export function guardedResource(
   scope: ObjectScope,

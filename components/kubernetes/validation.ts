@@ -4,7 +4,7 @@ import { inspect } from "node:util";
 import * as pulumi from "@pulumi/pulumi";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { namespaceProblem, objectNameProblem } from "../../provider/kubernetes/names";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import { CosiError, withCode, type ErrorCode } from "../../provider/util/errors";
 import type { NamedComponent } from "./custom-resource";
 import { printOnlyMessage } from "../../provider/pulumi/program-error";

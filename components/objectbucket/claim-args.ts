@@ -5,7 +5,7 @@ import type { Dialect } from "../../provider/models/objectbucket/status";
 import type { BucketAccessRotation } from "../../provider/resources/bucket-access/bucket-access";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { RevokeNotFound } from "../../provider/keys/not-found";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import type { AdditionalBucketClaim } from "../claimed/additional-claims";
 import type { RestartArgs } from "../claimed/restart-args";

@@ -3,7 +3,7 @@ import type { Claim } from "../../provider/models/objectbucket/claim";
 import type { ClaimId } from "../../provider/models/objectbucket/claim-state";
 import type { ClaimClass } from "../../provider/models/objectbucket/class-parameters";
 import type { Bucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { BucketConnection } from "../secrets/object-bucket-keys";
 import type { ClaimOptions } from "./claim-options";
 

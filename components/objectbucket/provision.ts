@@ -8,7 +8,7 @@ import { accountNameOf } from "../../provider/models/objectbucket/names";
 import { unknownIfNull } from "../../provider/pulumi/sdk-workarounds";
 import { BucketAccess as DriverAccess } from "../../provider/resources/bucket-access/bucket-access";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import { select } from "../../provider/util/select";
 import { additionalBucketsOf } from "../claimed/additional-claims";
 import { claimSettings } from "../claimed/claim-settings";

@@ -12,7 +12,7 @@ import { storageClassKind } from "../../provider/models/objectbucket/kinds";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import { secretFlag } from "../../provider/pulumi/secret-input";
 import type { Driver } from "../../provider/resources/driver/driver";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { Suggested } from "../../provider/util/suggested";
 import { warnOfInvalidParameters } from "../claimed/class-warning";
 import { ComponentResource, guardedArguments } from "../kubernetes/component-resource";

@@ -11,7 +11,7 @@ import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
 import type { ControlledBucketClaim } from "../../provider/resources/controller/resources";
 import type { Driver } from "../../provider/resources/driver/driver";
 import { select } from "../../provider/util/select";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
 import type { Suggested } from "../../provider/util/suggested";
 import {

@@ -6,7 +6,7 @@ import type { Mode } from "../../provider/kubernetes/mode";
 import { api } from "../../provider/models/objectstorage-v1alpha1/api";
 import { bucketClassKind } from "../../provider/models/objectstorage-v1alpha1/kinds";
 import { Bucket as DriverBucket } from "../../provider/resources/bucket/bucket";
-import type { DeletionPolicy } from "../../provider/resources/bucket/state";
+import type { DeletionPolicy } from "../../provider/deletion/decision";
 import type { ApiProtocol } from "../../provider/models/objectstorage-v1alpha1/protocols";
 import type { Driver } from "../../provider/resources/driver/driver";
 import type { Suggested } from "../../provider/util/suggested";

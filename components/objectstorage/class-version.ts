@@ -18,7 +18,7 @@ export interface ClassVersionArgs {
   apiVersion?: ClassApiVersion;
 }
 
-/** The kind of a class in the version that its arguments select. */
+/** The kind of a class in the version that its arguments select. @internal */
 export function classKind(scope: ObjectScope, args: ClassVersionArgs, kind: KubernetesKind): ClassKind {
   const apiVersion: unknown = args.apiVersion ?? kind.apiVersion;
   if (apiVersion === kind.apiVersion) return { kind, resourceType: "cosi.Bucket" };

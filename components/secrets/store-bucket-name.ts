@@ -45,13 +45,13 @@ export function bucketNameOf(
   );
 }
 
-/** The name that a claim has recorded. The state of release 0.3.0 has only the ID. */
+/** The name that a claim has recorded. The state of release 0.3.0 has only the ID. @internal */
 export function claimedBucketName(claim: ControlledBucketClaim): pulumi.Output<string> {
   const { bucketId, bucketName: requestedName } = claim;
   return recordedBucketName(claim, bucketNameOf({ bucketId, requestedName }));
 }
 
-/** The name that a claim or an access has recorded, if any. An access of v1alpha2 has the driver's own report. */
+/** The name that a claim or an access has recorded, if any. An access of v1alpha2 has the driver's own report. @internal */
 export function recordedBucketName(
   { storeBucketName: recorded }: Pick<ControlledBucketClaim, "storeBucketName">,
   otherwise: pulumi.Output<string>,

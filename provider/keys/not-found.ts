@@ -11,6 +11,7 @@ export type RevokeNotFound = "fail" | "ignore";
 /** A resource that has left the program has no `revokeNotFound` input to edit, so the user sets this variable instead. */
 const revokeNotFoundVariable = "PULUMI_COSI_REVOKE_NOT_FOUND";
 
+/** @internal */
 export interface RevokedFrom {
   readonly kind: string;
   readonly name: string;
@@ -23,6 +24,7 @@ export interface RevokedFrom {
  * Decides whether a failed revoke counts as done (GRPC-075), and throws if it does not.
  *
  * @param unknown An earlier attempt got no response and may have revoked the account.
+ * @internal
  */
 export function requireRevoked(
   ctx: RunContext,

@@ -29,6 +29,8 @@ export type UidReference = ObjectReference & { readonly uid: string };
  * Sets the phase of the object with this UID.
  *
  * `dialect` defaults to that of the current phase. `known` is a copy that this operation has just read or written.
+ *
+ * @internal
  */
 export async function writePhase(
   client: KubernetesClient,
@@ -54,7 +56,7 @@ export async function writePhase(
 
 const maxErrorLength = 1024;
 
-/** @param reason An error message with secrets masked, or `null` to clear it. */
+/** @param reason An error message with secrets masked, or `null` to clear it. @internal */
 export async function writeLastError(
   client: KubernetesClient,
   claim: UidReference,
@@ -68,7 +70,7 @@ export async function writeLastError(
   );
 }
 
-/** Records a failed create or grant on the claim. */
+/** Records a failed create or grant on the claim. @internal */
 export function writeFailure(client: KubernetesClient, claim: UidReference, call: FailedCall): Promise<void> {
   return attemptAll([
     () => writeLastError(client, claim, call.reason),
@@ -85,7 +87,7 @@ export function requireNoPendingDelete(claim: KubernetesObject): void {
   );
 }
 
-/** OBC-096: sets the ObjectBucket and the claim to `Released`. Skips missing and foreign objects. */
+/** OBC-096: sets the ObjectBucket and the claim to `Released`. Skips missing and foreign objects. @internal */
 export async function writeReleased(
   client: KubernetesClient,
   claim: UidReference,

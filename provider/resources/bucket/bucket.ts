@@ -1,5 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
-import type { DeletionPolicy, ParametersChange } from "./state";
+import type { DeletionPolicy } from "../../deletion/decision";
+import type { ParametersChange } from "./state";
 import type {
   AccessMode,
   AnonymousAccess,

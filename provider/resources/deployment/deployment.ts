@@ -1,6 +1,6 @@
 import type * as pulumi from "@pulumi/pulumi";
 import { ProgramError } from "../../pulumi/program-error";
-import type { DeletionPolicy } from "../bucket/state";
+import type { DeletionPolicy } from "../../deletion/decision";
 import type { BucketInfo } from "../../contracts/contract";
 import type { DatabaseSettings } from "../../contracts/extension/database-settings";
 import { hasPlainEndpoint } from "../driver/plain-addresses";

@@ -50,6 +50,8 @@ export async function assertTypeChecks(project: string): Promise<void> {
   assert.equal(own.code, 0, own.text);
   assert.match(own.text, /\/pulumi-cosi\//);
   assert.doesNotMatch(own.text, /\/@pulumi\/policy\//);
+  // Every command checks these files again. The providers' types would double their number; `--explainFiles` shows the import.
+  assert.doesNotMatch(own.text, /\/pulumi-cosi\/dist\/(gen\/|provider\/run\/context)/);
   // Older templates have `commonjs`, which cannot import JSON.
   for (const module of ["nodenext", "commonjs"]) {
     const config = { compilerOptions: { ...compilerOptions, module }, files: ["index.ts", "entries.ts"] };
