@@ -58,6 +58,11 @@ describe("--help and --version", () => {
     assert.deepEqual(commands, ["cli/graph/command.js"]);
   });
 
+  it("inventory loads neither Pulumi's SDK nor a provider", async () => {
+    const isHeavy = (file: string) => /@pulumi\/pulumi\/index\.js$|^provider\/.*\/provider\.js$/.test(file);
+    assert.deepEqual((await loadedModules("inventory", "--help")).filter(isHeavy), []);
+  });
+
   for (const name of drivers) {
     it(`${name} lists variables that its manual documents`, async () => {
       const help = await run(name, "--help");
