@@ -28,7 +28,7 @@ import { belowStack, splitUrn } from "../util/type-token";
 export async function recoverSecretName(ctx: RunContext, component: string): Promise<string | undefined> {
   const nameOfSibling = ctx.steps
     .all<DriverAccess>()
-    .filter(({ inputs }) => belowStack(inputs?.parent ?? "") === component)
+    .filter(({ stored, inputs }) => stored !== undefined && belowStack(inputs?.parent ?? "") === component)
     .flatMap(({ stored }) => (stored === undefined ? [] : firstNameOf(ctx, component, stored)))
     .find((first) => first !== splitUrn(component)[1]);
   // An export starts the CLI, so a component without any sign of a rename does not read the state.
