@@ -1,4 +1,4 @@
-import * as pulumi from "@pulumi/pulumi";
+import type * as pulumi from "@pulumi/pulumi";
 import { customEntriesOf } from "../../provider/kubernetes/keyless-entries";
 import type { DeepInput } from "../../provider/pulumi/resource";
 import {
@@ -21,7 +21,7 @@ import type { NamedComponent } from "../kubernetes/custom-resource";
 import { validateInput } from "../kubernetes/validation";
 import { clientVariables } from "./extra-keys";
 import type { Credentials } from "../../provider/contracts/credentials/credentials";
-import { secretOf, derive } from "../../provider/pulumi/derive";
+import { secretOf, derive, derivePlain } from "../../provider/pulumi/derive";
 
 /** Customizes the Secret of an access. */
 export interface SecretKeysArgs extends SecretKeyOptions {
@@ -149,16 +149,14 @@ export function customEntries(
   { secretKeys, secretTemplates }: SecretKeyOptions,
   credentials?: pulumi.Output<Credentials>,
 ): pulumi.Output<string> {
-  return pulumi.unsecret(
-    derive([secretKeys, secretTemplates, credentials], ([keys, templates, granted]) =>
-      customEntriesOf(Object.keys({ ...keys, ...templates, ...granted?.extra })),
-    ),
+  return derivePlain([secretKeys, secretTemplates, credentials], ([keys, templates, granted]) =>
+    customEntriesOf(Object.keys({ ...keys, ...templates, ...granted?.extra })),
   );
 }
 
 /** A hash of a Secret's data that is not itself secret. */
 export function checksumOf(data: pulumi.Output<Record<string, string>>): pulumi.Output<string> {
-  return pulumi.unsecret(data.apply((values) => sha256(canonical(values), 32)));
+  return derivePlain([data], ([values]) => sha256(canonical(values), 32));
 }
 
 export function s3Connection(

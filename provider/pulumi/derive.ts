@@ -23,6 +23,14 @@ export function derive<Inputs extends readonly unknown[], Result>(
   return outputOf(inputs, noMarks(), (values) => compute(values as Values<Inputs>));
 }
 
+/** Like `pulumi.unsecret` of {@link derive}, with one output. The result must reveal no secret input. */
+export function derivePlain<Inputs extends readonly unknown[]>(
+  inputs: readonly [...Inputs],
+  compute: (values: Values<Inputs>) => string,
+): pulumi.Output<string> {
+  return outputOf(inputs, noMarks(), (values) => compute(values as Values<Inputs>), Promise.resolve(false));
+}
+
 /** Like `pulumi.secret`, with one output. It is unknown as a whole if any part is. */
 export function secretOf<Input>(input: Input): pulumi.Output<pulumi.Unwrap<Input>> {
   return outputOf(input, { ...noMarks(), isSecret: true }, (value) => value);
@@ -44,13 +52,14 @@ function outputOf<Result>(
   input: unknown,
   marks: Marks,
   compute: (value: unknown) => unknown,
+  isSecret?: Promise<boolean>,
 ): pulumi.Output<Result> {
   const value = resolve(input, marks).then((known) => (marks.isKnown ? compute(known) : undefined));
   return createOutput(
     marks.resources,
     value,
     value.then(() => marks.isKnown),
-    value.then(() => marks.isSecret),
+    isSecret ?? value.then(() => marks.isSecret),
     value.then(() => marks.resources),
   );
 }
