@@ -191,6 +191,7 @@ interface Entry extends StoredPosition {
   /** The program only reads it, with `get`. */
   readonly isExternal: boolean;
   readonly hasReplaceWith: boolean;
+  readonly hasDeletedWith: boolean;
   readonly inputs: Record<string, unknown>;
   readonly outputs: Record<string, unknown>;
 }
@@ -237,6 +238,7 @@ export class ExportedState {
   readonly #entries: readonly Entry[];
   #data: DataGraph | undefined;
   #dataByResource: ReadonlyMap<string, readonly Entry[]> | undefined;
+  #accessesByAccount: ReadonlyMap<unknown, readonly Entry[]> | undefined;
   #clusterEntries: readonly ClusterEntry[] | undefined;
 
   constructor(resources: readonly unknown[]) {
@@ -453,6 +455,17 @@ export class ExportedState {
     );
   }
 
+  /** The decoded outputs of the entries with this account whose delete Pulumi still has to call. */
+  deletableEntriesOf(accountId: string): Record<string, unknown>[] {
+    this.#accessesByAccount ??= Map.groupBy(
+      this.#entries.filter(isAccess),
+      ({ outputs }) => outputs["accountId"],
+    );
+    return (this.#accessesByAccount.get(accountId) ?? [])
+      .filter((entry) => !entry.isPendingReplacement && !entry.retainOnDelete && !entry.hasDeletedWith)
+      .map(({ outputs }) => decodeState(outputs));
+  }
+
   /** The names and the IDs of all accounts that the stack's accesses have, including those of waiting keys. */
   trackedAccounts(): Set<string> {
     const accounts = this.#entries.filter(isAccess).flatMap(accountsIn);
@@ -601,6 +614,7 @@ function parseEntry(resource: unknown): Entry {
     ],
     isExternal: entry["external"] === true,
     hasReplaceWith: listAt(entry, "replaceWith").length > 0,
+    hasDeletedWith: stringAt(entry, "deletedWith") !== null,
     inputs: readRecord(entry["inputs"]),
     outputs: readRecord(entry["outputs"]),
   };

@@ -59,6 +59,7 @@ export const targets: readonly Target[] = [
   guard("provider/util/cli-options.ts"),
   guard("provider/resources/bucket/removing/former-adopters.ts"),
   guard("provider/resources/bucket/removing/skipped-users.ts"),
+  guard("provider/resources/bucket-access/removing/twin-entries.ts"),
   ...[
     "provider/resources/driver/former-contract.ts",
     "provider/resources/bucket/checking/bucket-lookup.ts",

@@ -103,10 +103,6 @@ export class InvariantChecker {
       // unless Pods use it, and a sequence without a key history has no Pods.
       if (keys === undefined && key.isForgotten && hasOtherSecret(keyLocations, key)) key.isReissued = true;
     }
-    // `up --refresh` must replace such a key.
-    for (const { key } of keyLocations)
-      if (knownFaults.destroyLeavesRevokedEntry.explains(command, stack.state, stateAfter, key))
-        key.isDeleted = true;
     const backends = { first: this.stores.first.backend, second: this.stores.second.backend };
     const run: Run = {
       stack,

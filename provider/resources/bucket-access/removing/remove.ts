@@ -37,6 +37,7 @@ import {
   warnOfSharedLogin,
 } from "../granting/replacement";
 import { PartialRevokeError, revokeProgress, type RevokeJournal } from "./revoke-credentials";
+import { hasLaterTwin } from "./twin-entries";
 import { failedAccess, requestedAccount, type AccessDelete, type AccessOutputs } from "../state";
 import { requireGrantableAfterRevoke } from "../granting/unconfirmed-buckets";
 import { isAccountGone, narrowWaitingKeys, revokerOf, withUntrackedKeys } from "./waiting-keys";
@@ -56,7 +57,9 @@ export async function remove(ctx: RunContext, outputs: AccessOutputs, deletion: 
   await narrowWaitingKeys(ctx, outputs, await revokeWaitingKeys(ctx, call, revokerOf(ctx, outputs)), buckets);
   if (record.key(outputs.name).revokedAs === "waiting") return revokeWaitingTokens(ctx, outputs, outputs);
 
-  const observed = observeKey(ctx, outputs, call.successor);
+  const observed = (await hasLaterTwin(ctx, outputs))
+    ? { shared: true }
+    : observeKey(ctx, outputs, call.successor);
   const send = async (permit: RevokePermit) => {
     await revokeWaitingTokens(ctx, outputs, outputs);
     await revokeEntry(permit, ctx, outputs, { isFinal: deletion.planned !== "deleteFirst" });

@@ -121,18 +121,6 @@ export const knownFaults = {
     },
   },
 
-  destroyLeavesRevokedEntry: {
-    entry: "A failed `destroy` can leave a revoked key in the state.",
-    sequence: `minio minio
-      staging add slot=a app unprotected; staging add slot=b access=rw; staging toggle-policy slot=a; staging up
-      staging rename-access slot=b alias; staging wrap slot=a; staging up; staging destroy; staging up refresh`,
-    explains({ command }: Run["command"], before: Run["stateAfter"], after: Run["stateAfter"], key: Key) {
-      const entriesIn = (state: Run["stateAfter"]) =>
-        state.filter(({ outputs }) => outputs["accountId"] === key.accessKeyId).length;
-      return command === "destroy" && entriesIn(after) > 0 && entriesIn(after) < entriesIn(before);
-    },
-  },
-
   revertOfTakeover: {
     entry: "The revert of a takeover can delete the bucket.",
     sequence: `minio minio
