@@ -12,7 +12,6 @@ const deletes = new WeakMap<RunContext, Map<string, number>>();
 const selectors = [
   "name",
   "accountId",
-  "bucketId",
   "endpoint",
   "driver.seed",
   "driver.endpoint",
@@ -27,7 +26,8 @@ const exceptions = ["objects", "existingAccount", "__formerStores"];
 /** Equal for entries whose deletes send the same revoke. */
 function revokeOf(outputs: object): string | undefined {
   if (exceptions.some((name) => (fieldAt(outputs, name) ?? null) !== null)) return undefined;
-  return canonical(selectors.map((path) => fieldAt(outputs, ...path.split(".")) ?? null));
+  const data = fieldAt(outputs, "bucketId") ?? fieldAt(outputs, "deploymentId");
+  return canonical([data, ...selectors.map((path) => fieldAt(outputs, ...path.split(".")) ?? null)]);
 }
 
 /** Call once in each delete. True if this is a destroy, and the delete of another entry with this account has not begun. */

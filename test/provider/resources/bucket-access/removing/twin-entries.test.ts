@@ -24,6 +24,8 @@ describe("the revoke of an account that several state entries have [DATA-016]", 
 
   it("is left to the last of concurrent deletes", async () => {
     assert.deepEqual(await deletes([entry(), entry(), entry()]), [true, true, false]);
+    const login = entry({ bucketId: undefined, deploymentId: "photos" });
+    assert.deepEqual(await deletes([login, login]), [true, false, false]);
   });
 
   it("does not wait in an update, for a single entry, or if the state is unknown", async () => {
