@@ -250,7 +250,7 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 export const searchSequences: Readonly<Record<string, string>> = {
   "a failed destroy while two entries have one account": `minio minio
     staging add slot=a app unprotected; staging add slot=b access=rw; staging toggle-policy slot=a; staging up
-    staging rename-access slot=b alias; staging wrap slot=a; staging up; staging destroy; staging up`,
+    staging rename-access slot=b alias; staging wrap slot=a; staging up; staging destroy; staging up refresh`,
   "a refresh of an account whose key an older state lacks": `minio minio
     staging add-claim slot=a access=rw; staging up-once; staging admin-recreate slot=a; staging rotate slot=a; staging up
     staging admin-revoke slot=a; staging import-state age=1; staging up refresh`,
