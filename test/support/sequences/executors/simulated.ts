@@ -106,7 +106,11 @@ export async function simulatedExecutor({
     const exported =
       invocation.exportFails === true
         ? undefined
-        : stack.state.map((entry) => ({ ...entry, delete: entry.isPendingDelete }));
+        : stack.state.map((entry) => ({
+            ...entry,
+            delete: entry.isPendingDelete,
+            pendingReplacement: entry.isPendingReplacement,
+          }));
     ctx.state.resources = () => {
       invocation.onExport?.();
       return Promise.resolve(exported);
