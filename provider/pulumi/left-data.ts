@@ -12,6 +12,7 @@ import { select } from "../util/select";
 import { describeUrn, splitUrn } from "../util/type-token";
 import { containsUnknown, isUnknown, readRecord, sameValue } from "../util/values";
 import { describeTarget, moveError, nameOf, resourceName, type Move } from "./move-error";
+import { rejectRevertedReplacement } from "./reverted-rename";
 
 /** What shows that an application would move to new data. */
 export interface Evidence extends Partial<Pick<Outline, "consumers" | "packages" | "secrets">> {
@@ -77,6 +78,7 @@ async function checkNewData(ctx: RunContext, data: NewData): Promise<boolean> {
   if (graph === undefined) return skip(ctx.state.failure);
   // It is being replaced, which `diff` has decided, or the user has asked for that with a flag.
   if (!data.exists && urns.some((urn) => graph.hasData(urn))) return false;
+  if (!data.exists) await rejectRevertedReplacement(ctx, urns[0] ?? "");
   // An alias has no effect once its resource is in the state, and Pulumi has already resolved this resource's own.
   const mayBeRenamed = hasOtherNew(graph, data, withUnknownAlias);
   if (mayBeRenamed && graph.all().some((old) => wouldLeave(ctx, graph, data, old)))

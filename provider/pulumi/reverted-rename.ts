@@ -6,7 +6,14 @@ import type { RunContext } from "../run/context";
 import type { StoredResource } from "../run/stack-state";
 import { aliasInError } from "../util/alias-option";
 import { CosiError, step, type Message, type Step } from "../util/errors";
-import { belowStack, isAppAccessUrn, isAppBucketUrn, isAppDatabaseUrn, splitUrn } from "../util/type-token";
+import {
+  belowStack,
+  describeUrn,
+  isAppAccessUrn,
+  isAppBucketUrn,
+  isAppDatabaseUrn,
+  splitUrn,
+} from "../util/type-token";
 import type { Aliased } from "./aliased";
 import { findLateAlias, toReturnByRename } from "./late-alias";
 
@@ -59,6 +66,23 @@ export async function rejectMissingAlias(
   throw new CosiError("DataProtected", [
     explain(renamed, urn),
     `To start without its ${namesNewData ? "data" : "Secret"}, remove the existing aliases instead.`,
+  ]);
+}
+
+/**
+ * Call for a new resource with data, once the state has been read. If the update that renamed a claim has also deleted it
+ * for a replacement, no object is left that the claim could resume, and only its state entry leads back to the data.
+ */
+export async function rejectRevertedReplacement(ctx: RunContext, urn: string): Promise<void> {
+  const renamed = (await renamesIn(ctx))?.find(
+    ({ createdAs, current, isPendingReplacement }) =>
+      createdAs === urn && isPendingReplacement && !ctx.moves.isDeclared("urn", belowStack(current)),
+  );
+  if (renamed === undefined) return;
+  throw new CosiError("DataLeftBehind", [
+    `${describeUrn(urn)} would start empty, and not with the data that it had before a failed replacement.`,
+    explain(renamed, urn),
+    "To start empty instead, first run an update without either resource.",
   ]);
 }
 

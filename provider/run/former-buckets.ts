@@ -127,7 +127,10 @@ export class FormerBuckets {
     current: string,
     buckets: readonly FormerBucket[] = [],
   ): string | undefined {
-    const name = formerBucketOf(claim, buckets);
+    // A claim keeps its default name through a rename with an alias, and that name then looks like an explicit one.
+    const name =
+      formerBucketOf(claim, buckets) ??
+      formerBucketOf({ ...claim, name: splitUrn(claim.resource)[1] }, buckets);
     return name === current ? undefined : name;
   }
 

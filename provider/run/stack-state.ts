@@ -204,6 +204,8 @@ export interface StoredResource {
   readonly current: string;
   /** The name of its object. */
   readonly name: string | null;
+  /** Pulumi has deleted it, and has yet to create its replacement. */
+  readonly isPendingReplacement: boolean;
 }
 
 /** A Secret that this package has written. */
@@ -309,7 +311,7 @@ export class ExportedState {
   ownResources(): StoredResource[] {
     return this.#entries
       .filter(({ type }) => isOwnDynamicType(type))
-      .map(({ urn, parent, type, inputs: encoded }) => {
+      .map(({ urn, parent, type, inputs: encoded, isPendingReplacement }) => {
         const inputs = decodeState(encoded);
         const [firstParent, firstName] = [stringAt(inputs, "parent"), stringAt(inputs, "logicalName")];
         const isChild = isOwnComponentUrn(parent);
@@ -317,7 +319,8 @@ export class ExportedState {
           ? (stringAt(inputs, "resource") ?? firstParent)
           : firstName && childUrn(firstParent ?? "", type, firstName);
         const current = isChild ? parent : urn;
-        return { createdAs: belowStack(first ?? current), current, name: stringAt(inputs, "name") };
+        const name = stringAt(inputs, "name");
+        return { createdAs: belowStack(first ?? current), current, name, isPendingReplacement };
       });
   }
 

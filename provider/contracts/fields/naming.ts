@@ -27,6 +27,11 @@ export function computedName(seed: string, logicalName: string, identity: unknow
   return readable === "" ? `x-${hash}` : `${readable}-${hash}`;
 }
 
+/** True if {@link computedName} may have returned this name. */
+export function hasComputedForm(name: string): boolean {
+  return new RegExp(`-[0-9a-f]{${hashLength}}$`).test(name);
+}
+
 /** Returns why an explicit name is invalid, or `undefined`. The driver validates store-specific rules. */
 export function nameProblem(name: string, driver: DriverLimits): string | undefined {
   if (name === "") return "is empty. Use 1 to 63 characters, or omit it to generate a name";

@@ -48,11 +48,13 @@ export function formerName(stored: Partial<BucketInputs> | undefined, news: Iden
 
 /** The value of `__formerNames` for the replacement of `stored`. */
 export function formerNamesAfter(stored: BucketInputs, news: BucketInputs): BucketInputs["__formerNames"] {
-  const { name, nameComputed, objects } = stored;
+  const { name, nameComputed, existingBucketId, objects } = stored;
   if (objects !== undefined) return undefined;
   const names = { ...stored.__formerNames };
+  // A program that has removed its explicit name keeps that name, so a revert of other inputs has to lead back to it too.
+  const mayBeKept = existingBucketId === undefined && news.name === undefined;
   // Under `Delete` too: if the update fails before the delete, its revert must keep the bucket.
-  if (name !== undefined && nameComputed === true) names[keyOf(stored)] = name;
+  if (name !== undefined && (nameComputed === true || mayBeKept)) names[keyOf(stored)] = name;
   // The replacement returns to the former bucket of its inputs, unless the program names another one.
   const namesAnother = news.name !== undefined && news.name !== names[keyOf(news)];
   const staysRetained = namesAnother && stored.deletionPolicy === "Retain";

@@ -442,6 +442,22 @@ describe("the check of new data [DATA-019]", () => {
     assert.match(await after({}, { cluster: { clusterUid: "west" } }), /DataLeftBehind/);
   });
 
+  it("stops the return to a name whose rename has deleted its data's entry for a replacement", async () => {
+    const renamed = (pendingReplacement: boolean) =>
+      stored("photos", { entry: { pendingReplacement, inputs: { parent: prefix + app("pictures") } } });
+    assert.match(
+      await errorOf({ state: renamed(true) }),
+      /^\[DataLeftBehind\] AppBucket pictures would start empty.* add aliases: \[\{ name: "photos" \}\]/,
+    );
+    const harmless: Update[] = [
+      { state: renamed(false) },
+      { state: renamed(true), outline: { declared: fingerprint("urn", app("photos")) } },
+      { state: renamed(true), outline: { urns: [app("images")] } },
+      { state: renamed(true), notes: { isUnchecked: true } },
+    ];
+    for (const update of harmless) assert.equal(await errorOf(update), "");
+  });
+
   it("offers the alias, or first an update that ends the protection of the data", async () => {
     const { steps } = await check(withPhotos({ bucket: { deletionPolicy: "Delete" } }));
     assert.deepEqual(

@@ -248,6 +248,16 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the revert of a move of a bucket whose explicit name was removed earlier": `minio minio
+    staging declare-drivers; staging add slot=a unprotected app delete; staging set-rotation of=a wait=0; staging up-once
+    staging start-pods of=a kind=annotated; staging change-bucket slot=a bucket=logs; staging up
+    staging change-driver slot=a to=next copy; staging up-without-store store=second`,
+  "the revert of a claim's rename and move, which has deleted the claim": `minio minio
+    staging add-claim slot=a access=rw; staging up; staging rename slot=a alias; staging move-claim slot=a
+    staging up-failing-step at=1 of=binding on=create then=revert`,
+  "the revert of a claim's rename and new bucket name": `minio minio
+    staging add-claim slot=a access=rw; staging up; staging rename slot=a alias; staging change-bucket slot=a bucket=logs
+    staging up-failing-step at=1 of=access on=create then=revert`,
   "a failed destroy while two entries have one account": `minio minio
     staging add slot=a app unprotected; staging add slot=b access=rw; staging toggle-policy slot=a; staging up
     staging rename-access slot=b alias; staging wrap slot=a; staging up; staging destroy; staging up refresh`,
@@ -767,6 +777,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the revert of a claim's rename and new bucket name": ["ForeignObject"],
   "the return from a late alias to a claim that had moved into a parent": ["DataProtected"],
   "the import of a state from before a claim's access was added, under its Pods": ["OldKeyHeld"],
   "the revert of a rename without the opposite alias, while Pods hold a waiting key": ["OldKeyHeld"],

@@ -1,5 +1,6 @@
 // `check` and `diff` of a bucket or database. Neither calls the driver or the cluster, so a preview works without them.
 import * as pulumi from "@pulumi/pulumi";
+import { hasComputedForm } from "../../../contracts/fields/naming";
 import { contractTerms, knownContract, propertyName } from "../../../contracts/registry";
 import { becomesRetained, decideDeletion, deletesData, storedFacts } from "../../../deletion/decision";
 import { warnOfLongId } from "../../../driver/issued-fields";
@@ -228,13 +229,11 @@ function keepExisting(olds: Partial<BucketInputs>, inputs: BucketInputs): void {
  * Sets `nameComputed`, which says whether the name was generated. The flag changes only when the name does, so copying
  * a generated name into the program causes no diff.
  */
-function keepOriginOfName(
-  olds: Partial<BucketInputs>,
-  inputs: BucketInputs,
-  given: string | undefined,
-): void {
+function keepOriginOfName(olds: Partial<BucketInputs>, inputs: NamedInputs, given: string | undefined): void {
   if (inputs.existingBucketId !== undefined) return;
-  if (olds.name === undefined || olds.name !== inputs.name) inputs.nameComputed = given === undefined;
+  // A resource can also return to data whose name was explicit once.
+  if (olds.name === undefined || olds.name !== inputs.name)
+    inputs.nameComputed = given === undefined && (isUnknown(inputs.name) || hasComputedForm(inputs.name));
   else if (olds.nameComputed !== undefined) inputs.nameComputed = olds.nameComputed;
 }
 

@@ -166,26 +166,6 @@ export const knownLimits = {
     },
   },
 
-  /** Nothing leads back to a replaced bucket whose explicit name was removed earlier. The revert must print its ID. */
-  revertLosesKeptName: {
-    page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",
-    sequence: `minio minio
-      staging declare-drivers; staging add slot=a unprotected app delete; staging set-rotation of=a wait=0; staging up-once
-      staging start-pods of=a kind=annotated; staging change-bucket slot=a bucket=logs; staging up
-      staging change-driver slot=a to=next copy; staging up-without-store store=second`,
-    explains({ stack, reverts, result }: Run, address: Address) {
-      const [, name] = partsOf(address);
-      const { state = [] } = reverts ?? {};
-      return (
-        result.output.includes(`To use it again, set existingBucketId: "${name}"`) &&
-        state.some(
-          ({ outputs }) => outputs["name"] === name && decodeState(outputs)["nameComputed"] === false,
-        ) &&
-        declarationsFor(address, stack.inForce.slice(0, 1), state).some(({ bucket }) => bucket === undefined)
-      );
-    },
-  },
-
   /** Nothing is left of a renamed component that shows the first name of its Secret. The run must print that name. */
   revertLosesSecretName: {
     page: "docs/recovery-reference.md#revert-a-replacement-or-a-removal",

@@ -41,9 +41,7 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
         if (key.lostBuckets.has(address) || reverts.failed.some((failed) => wasLost(address, failed)))
           continue;
         if (now !== undefined && after.rights.get(now.key)?.[address] !== undefined) continue;
-        const { revertKeepsExplicitName, revertLosesKeptName } = knownLimits;
-        const limits = [revertKeepsExplicitName, revertLosesKeptName];
-        if (!limits.some((limit) => limit.explains(run, address)))
+        if (!knownLimits.revertKeepsExplicitName.explains(run, address))
           yield `the ${place} of ${access} no longer has a key for ${address}`;
       }
     }
