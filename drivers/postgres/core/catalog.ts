@@ -241,7 +241,7 @@ export async function rolesNamed(
 export async function releasedRecords(session: Session, driver: string): Promise<DeploymentRecord[]> {
   const rows = await session.query(
     `SELECT description AS record FROM pg_shdescription
-      WHERE classoid = 'pg_authid'::regclass AND description LIKE '{"kind":"deployment"%'`,
+      WHERE classoid = 'pg_authid'::regclass AND description LIKE '{"kind":"deployment"%Released%'`,
   );
   return rows.flatMap((row) => {
     const record = parseDeploymentRecord(textIn(row, "record"));
