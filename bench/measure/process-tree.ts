@@ -88,8 +88,10 @@ export class ProcessTree {
       const peakMegabytes = readPeak(pid);
       if (stat === undefined || peakMegabytes === undefined) continue;
       const { started, cpuSeconds } = stat;
-      // The role changes when a shell calls `exec`.
-      this.#known.set(`${pid} ${started}`, { role: roleOf(pid), cpuSeconds, peakMegabytes });
+      const key = `${pid} ${started}`;
+      // The role changes when a shell calls `exec`. A process that is exiting has no command line.
+      const role = roleOf(pid) ?? this.#known.get(key)?.role ?? "other";
+      this.#known.set(key, { role, cpuSeconds, peakMegabytes });
     }
   }
 }
@@ -118,9 +120,9 @@ function readPeak(pid: number): number | undefined {
   return kilobytes === undefined ? undefined : Number(kilobytes) / 1024;
 }
 
-function roleOf(pid: number): Role {
+function roleOf(pid: number): Role | undefined {
   const command = (readProc(pid, "cmdline") ?? "").replaceAll("\0", " ");
-  return marks.find(([, mark]) => mark.test(command))?.[0] ?? "other";
+  return marks.find(([, mark]) => mark.test(command))?.[0];
 }
 
 /** Returns `undefined` if the process has exited. */
