@@ -140,13 +140,16 @@ describe(`an AppBucket, an existing bucket and an AppDatabase, with the Pulumi C
     await assert.rejects(queryAs(first.orders, "CREATE DATABASE other"), /permission denied/);
   });
 
-  it("store the program's line for each declared resource, and no trace for the components' children", async () => {
+  it("store only the program's line for each declared resource, and no trace for the components' children", async () => {
     const { resources } = await stack.state();
     const traces = (isChild: boolean) =>
       resources
         .filter(({ type, urn }) => type.includes("cosi") && urn.includes("$") === isChild)
         .map((resource) => JSON.stringify(Reflect.get(resource, "stackTrace") ?? null));
     assert.equal(traces(false).filter((trace) => /index\.ts#\d+/.test(trace)).length, 5);
+    assert.doesNotMatch(traces(false).join(), /@pulumi|\/(components|provider)\/|node:/);
+    const positions = resources.map((resource) => String(Reflect.get(resource, "sourcePosition")));
+    assert.ok(positions.filter((position) => /index\.ts#\d+/.test(position)).length >= 5);
     assert.deepEqual(traces(true), Array(9).fill("null"));
   });
 
