@@ -65,7 +65,7 @@ const settings: Limit = {
       objectSizeLessThan: filter(omitted(0)),
       newerNoncurrentVersions: filter(omitted(0)),
     }),
-    // An empty `objectLock` enables the lock for good.
+    // An empty `objectLock` enables the lock permanently.
     objectLock: { ...omitted({ mode: "OFF" }), members: { mode: optionalText, days: omitted(0) } },
     encryption: { ...omitted({ algorithm: "" }), members: { kmsKeyId: optionalText } },
   },

@@ -4,6 +4,7 @@ import fc from "fast-check";
 import { postgresDriverName } from "../../../../provider/contracts/driver-name";
 import { fieldAt } from "../../../../provider/kubernetes/fields";
 import { decodeState } from "../../../../provider/pulumi/state-properties";
+import { usesPostgres19 } from "../../../../tools/setup/required-tools";
 import { coreAt } from "../../../integration/drivers/postgres/fixture";
 import { createTables, queryAs, statementsIn, type DatabaseEnvironment } from "../../drivers/postgres-query";
 import type { Declaration } from "../executors/executor";
@@ -41,7 +42,8 @@ export function sampleRotationSequences(seed: number, defaultCount: number): Rot
 }
 
 /** Declares one test for each sequence. */
-export function describeRotations(version: 15 | 18, sequences: readonly RotationSequence[]): void {
+export function describeRotations(wanted: 15 | 18, sequences: readonly RotationSequence[]): void {
+  const version = wanted === 18 && usesPostgres19(process.env) ? 19 : wanted;
   describe(`logins that create objects, on PostgreSQL ${version} without a superuser`, function () {
     this.timeout(300_000);
     const stack = DatabaseStack.use(version === 15 ? version : undefined);
@@ -159,7 +161,7 @@ class Rotations {
     return fieldAt(decodeState(entry?.outputs ?? {}), "credentials", "postgres") as DatabaseEnvironment;
   }
 
-  /** Prepares the schema as the manual says. Without stable roles, only PUBLIC can get it for good. */
+  /** Prepares the schema as the manual says. Without stable roles, only PUBLIC can keep it. */
   async #migrate(version: number): Promise<void> {
     const { stack, sequence } = this;
     const [role, otherRole] = ["app", "other"].map((access) => this.#current(access).env["DATABASE_ROLE"]);
