@@ -6,7 +6,7 @@ import { Checkout } from "./support/checkout";
 import { Fixtures } from "./support/fixtures";
 
 /** The entries that have broken since the newest release. Each needs an upgrade step in the changelog. */
-const announcedBreaks = ["objectstorage.InvalidArgumentError(3)"];
+const announcedBreaks: readonly string[] = [];
 
 /** State keys, and the names of annotations, tags and finalizers. */
 const storedFormat = /^(state|name):/;

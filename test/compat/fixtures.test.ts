@@ -363,3 +363,104 @@ describe("the fixtures of release 0.12.0", () => {
     assert.match(JSON.stringify(resource("/cosi:BucketAccess::not-granted", interrupted)), /replacedLogin/);
   });
 });
+
+describe("the fixtures of release 0.13.0", () => {
+  const fixtures = new Fixtures("0.13.0");
+  const stacks = { histories: fixtures.read("histories"), moved: fixtures.read("moved") };
+  const { histories, moved } = stacks;
+  const resource = (end: string, { state } = histories) =>
+    state.deployment.resources.find(({ urn }) => urn.endsWith(end)) ?? assert.fail(end);
+  /** The last record of the role with this kind and name. */
+  const recordOf = (start: string, statements = histories.databases) =>
+    statements.findLast(({ sql }) => sql.startsWith("COMMENT") && sql.includes(start))?.sql ?? "";
+  const served = /'schemaVersion':3,'servedVersion':'objectstorage.k8s.io\/v1alpha2'/;
+
+  for (const [stack, end, key, value] of [
+    ["histories", ":ClaimBinding::resumed", "__resumedId", /^"\S+"$/],
+    ["histories", ":Claim::resumed-uploads", "__resumedId", /^"uploads-/],
+    ["histories", ":ClaimBinding::switched", "__recorded", /'formerBuckets':.*'inputs':'','name':'first'/],
+    ["histories", ":Secret::resumed-uploads", "restartWorkloads", /^false$/],
+    ["histories", ":Bucket::recreated", "__recreatedAt", /^"\d{4}-/],
+    ["histories", ":Bucket::expiring", "__addedSettings", /lifecycleRules.*"digests":\[".*"owner":"\w+"/],
+    [
+      "histories",
+      ":Secret::team",
+      "__recorded",
+      /'apiServer':\{'address':.*'authority':.*'kind':.*'stackId':/,
+    ],
+    ["histories", ":Deployment::wiki", "__existingRole", /^"wiki"$/],
+    ["histories", ":Secret::wiki", "__existingRole", /"formerRoles":\["former"\].*"role":"wiki"/],
+    ["histories", ":Deployment::taken", "takeOwnershipFrom", /^"a{32}"$/],
+    ["histories", ":Bucket::newer", "__recorded", /'schemaVersion':3/],
+    ["histories", ":BucketAccess::newer", "__waitingTerms", /contract\W+cosi\.v1alpha2/],
+    ["histories", ":BucketAccess::vendor", "__grantedWith", /^"cosi\.v1alpha2"$/],
+    ["histories", ":BucketAccess::vendor", "credentials", /addressingStyle\W+virtual.*certificateAuthority/],
+    ["moved", ":BucketClaim::videos", "__recorded", served],
+    ["moved", "controller:BucketAccess::plain", "__recorded", served],
+    ["moved", "controller:BucketAccess::videos", "storeBucketName", /^"bc-/],
+    ["moved", "controller:BucketAccess::plain", "__movedTo", /^"[\da-f-]{36}"$/],
+    ["moved", "controller:BucketClaim::logs", "__isMoving", /^true$/],
+    ["moved", ":NameGuard::declared", "__told", /"terms":"[\w-]{6}"/],
+  ] as const) {
+    it(`include ${key} of ${end.replace(/^\w*:/, "")} in the ${stack} stack`, () => {
+      assert.match(JSON.stringify(resource(end, stacks[stack]).outputs?.[key]), value);
+    });
+  }
+
+  it("include the data that a replacement has discarded, and the provider of a namespace", () => {
+    assert.match(
+      JSON.stringify(resource(":Bucket::discarding").inputs?.["__dataMoves"]),
+      /"discarded":\["disc/,
+    );
+    assert.match(JSON.stringify(resource(":Secret::team").inputs), /namespaceProviderId\W+[\da-f-]{36}/);
+  });
+
+  it("include the resource and the time of a release, in the records of both drivers", () => {
+    const tags = JSON.stringify(histories.store.buckets["released"]);
+    assert.match(tags, /"cosi-released-at","Value":"\d{4}-.*"cosi-resource","Value":"[\da-f]{32}"/);
+    assert.match(recordOf('"deployment":"released"'), /"resource":"[\da-f]{32}","releasedAt":"\d{4}-/);
+  });
+
+  it("include a database that was taken over", () => {
+    assert.match(
+      recordOf('"kind":"deployment","driver":"postgres.pulumi-cosi.dev","deployment":"taken"'),
+      /"owner":"(?!a{32})/,
+    );
+  });
+
+  it("include logins of an existing database, one of which has not passed its checks", () => {
+    const { existing } = fixtures.read("drivers");
+    assert.match(recordOf('"existingRole":"wiki"'), /"fromRole":\["\w+","\w+"\]/);
+    assert.match(recordOf('"account":"unchecked"', existing), /"isTrial":true/);
+  });
+
+  it("include a skipped scheduled rotation, whose account has the name of the earlier generation", () => {
+    const { name, accountId } = resource(":BucketAccess::skipped").outputs ?? {};
+    const user = histories.store.users[String(accountId)];
+    assert.ok(user !== undefined && !String(accountId).includes(String(name)), String(accountId));
+  });
+
+  it("include the label of a restart", () => {
+    const template = fieldAt(histories.cluster["/registry/deployments/shop/chart"], "spec", "template");
+    assert.ok(fieldAt(template, "metadata", "labels", "pulumi-cosi/restarted-at"));
+  });
+
+  it("include a failure that an interrupted rotation has noted", () => {
+    const secret = fixtures.read("interrupted").cluster["/registry/secrets/shop/not-revoked"];
+    assert.match(
+      secret?.metadata.annotations?.["pulumi-cosi/pending-failure"] ?? "",
+      /"OldKeyInUse".*"held"/,
+    );
+  });
+
+  it("include moved objects, a key from before the move that waits, and a sidecar's records", () => {
+    for (const key of ["bucketclaims/shop/logs", "bucketaccesses/shop/plain"]) {
+      const { annotations } = moved.cluster[`/registry/objectstorage.k8s.io/${key}`]?.metadata ?? {};
+      assert.match(annotations?.["pulumi-cosi/moved-from"] ?? "", /^[\da-f-]{36}$/);
+    }
+    assert.equal(waitingKeys(moved.state).length, 1);
+    const records = JSON.stringify(fixtures.read("drivers").sidecar);
+    assert.match(records, /"cosi-parameters","Value":"emptyOnDelete=true".*"cosi-account","Value":"ba-web"/);
+    assert.doesNotMatch(records, /cosi-owner/);
+  });
+});

@@ -28,7 +28,7 @@ describe("the stacks that test:integration runs on real servers", () => {
       "0.4.0 apps: refresh, destroy, update (simulated)",
       "0.5.0 apps: destroy (simulated)",
       "0.6.0 apps: destroy (simulated)",
-      "0.11.0 apps: preview, destroy (cli)",
+      "0.12.0 apps: preview, destroy (cli)",
     ]);
   });
 });

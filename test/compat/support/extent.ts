@@ -34,7 +34,7 @@ const olderStacks: Readonly<Record<string, Extent>> = {
   // Its adopted Secret does not say when the user's own key was replaced.
   "0.6.0 apps": { steps: ["destroy"], engine: "simulated" },
   // Users upgrade from this release.
-  "0.11.0 apps": { steps: ["preview", "destroy"], engine: "cli" },
+  "0.12.0 apps": { steps: ["preview", "destroy"], engine: "cli" },
 };
 
 /** How far `test:integration` runs a stack. */

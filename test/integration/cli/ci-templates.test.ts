@@ -228,7 +228,7 @@ describe("the CI templates", () => {
       await review("passes", printedLine(comment), steps);
     });
 
-    for (const release of ["0.11.0", "0.12.0"]) {
+    for (const release of ["0.11.0", "0.12.0", "0.13.0"]) {
       it(`keep working as users copied them from release ${release}`, async () => {
         const steps = deletion("photos-3f9a");
         const printed = printedLine((await review("fails", "", steps, release)).comment);
