@@ -71,7 +71,8 @@ function declaredNamespace() {
 function databases() {
   const app = { namespace, driver: postgres };
   const existingDatabase = { name: "wiki", role: update === 1 ? "former" : "wiki" };
-  const wiki = new cosi.AppDatabase("wiki", { ...app, existingDatabase });
+  // Only an adopted Secret remembers its former roles.
+  const wiki = new cosi.AppDatabase("wiki", { ...app, existingDatabase, adoptSecret: true });
   new cosi.AppDatabaseAccess("wiki-reader", { database: wiki, role: "reader" });
   const takeOwnershipFrom = "a".repeat(32);
   new cosi.AppDatabase("taken", { ...app, deletionPolicy, existingDeploymentId: "taken", takeOwnershipFrom });
