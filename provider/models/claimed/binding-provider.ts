@@ -194,7 +194,7 @@ export function bindingProvider<Own extends object>(
       const requested = kind.requestedName?.(news) ?? olds.bucketName;
       if (requested !== olds.bucketName && !isUnknown(requested)) replaces.push("requestedBucketName");
       if (
-        generatesName(olds) &&
+        generatesName(news) &&
         (await ctx.choices.hasOtherEntry(olds.resource, olds.bucketName, olds.__resumedId))
       )
         replaces.push("bucketName");

@@ -166,7 +166,7 @@ export function createProvider(ctx: RunContext) {
       recordBucket(ctx, "diff", known, olds);
       ctx.records.declareProtection(known, news.protectData);
       const hasOtherEntry =
-        generatesName(olds) &&
+        generatesName(news) &&
         !known.isExisting &&
         (await ctx.choices.hasOtherEntry(olds.resource, known.bucket, olds.__resumedId));
       if (hasOtherEntry || bucketNameChanged(known, olds, news)) replaces.push("bucketName");

@@ -109,6 +109,15 @@ describe("the way back to retained data after destroy or a move [DATA-020]", fun
       assert.deepEqual(await server.ids(), [id]);
     });
 
+    it(`returns an ${kind.type} that now has another name to its data once that name is removed`, async () => {
+      const { app, resumeData } = await destroyed();
+      const error = await stopOf(app, { [kind.nameInput]: "invoices" });
+      assert.match(error, new RegExp(`generated name instead of ${kind.nameInput} in this stack, and run`));
+      assert.deepEqual(printedEntries(error), resumeData);
+      await app.up({}, { resumeData });
+      await app.assertApplication("has its data");
+    });
+
     it(`needs the entry for the fixed name of an ${kind.type} even if it is empty, and for no other stack`, async () => {
       const named = { [kind.nameInput]: "orders" };
       const { app, resumeData } = await destroyed(named);

@@ -248,6 +248,8 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "a killed rebuild of a claim that now names another bucket": `minio minio
+    staging add-claim slot=b; staging up; staging destroy; staging add-claim slot=b bucket=logs; staging up-killed after=2`,
   "the revert of a move of a bucket whose explicit name was removed earlier": `minio minio
     staging declare-drivers; staging add slot=a unprotected app delete; staging set-rotation of=a wait=0; staging up-once
     staging start-pods of=a kind=annotated; staging change-bucket slot=a bucket=logs; staging up

@@ -151,19 +151,13 @@ async function nameRetained(
   record: ReleasedBucket,
 ): Promise<Message> {
   const [urn = ""] = choice.urns;
-  const { name, driver, objects, parent } = bucket;
+  const { name, driver } = bucket;
   const wouldStopAgain = choice.startsEmpty !== true && (await hasContents(ctx, bucket, name));
   return [
     `${describeUrn(urn)} requests the name of its retained ${dataNoun(driver)} ${describeRecord(record)}, which an ` +
       "earlier deployment has released.",
     toReturn(ctx, bucket, urn, name),
-    step(
-      `To start empty instead, choose another ${objects === undefined ? nameInputOf(parent) : "bucketName"}.`,
-      {
-        do: "chooseName",
-        of: "bucket",
-      },
-    ),
+    step(`To start empty instead, choose another ${nameInput(bucket)}.`, { do: "chooseName", of: "bucket" }),
     wouldStopAgain ? ["That leaves the data.", toLeave(ctx, urn, name)] : "",
   ];
 }
@@ -191,8 +185,19 @@ function describeRecord({ bucketId, resource, origin }: ReleasedBucket): string 
 }
 
 function toReturn(ctx: RunContext, bucket: CheckedInputs, urn: string, id: string): Message {
-  if (canResume(bucket)) return toResume({ urn, id }, `To return to ${id},`);
-  return `To return to ${id}, ${adoptionAdvice(ctx, bucket, id)}. ${thisStackOnly}`;
+  if (!canResume(bucket)) return `To return to ${id}, ${adoptionAdvice(ctx, bucket, id)}. ${thisStackOnly}`;
+  if (hasUniqueName(bucket) || bucket.name === id) return toResume({ urn, id }, `To return to ${id},`);
+  // A resource that requests another name cannot follow the entry.
+  const input = nameInput(bucket);
+  const { text, actions } = toResume(
+    { urn, id },
+    `To return to ${id}, use a generated name instead of ${input} in this stack, and`,
+  );
+  return step(text, { do: "remove", input }, ...actions);
+}
+
+function nameInput({ objects, parent }: CheckedInputs): string {
+  return objects === undefined ? nameInputOf(parent) : "bucketName";
 }
 
 function toLeave({ moves }: RunContext, urn: string, id: string): Message {

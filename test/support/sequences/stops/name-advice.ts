@@ -74,6 +74,16 @@ export const nameAdvice: readonly Advice[] = [
       changeNamed(program, nameInUrn(urn), () => ({ name: nameInUrn(to), aliases: [] }));
     }),
   ),
+  on(
+    "remove",
+    (user, { input }) =>
+      user.stop.code === "DataLeftBehind" &&
+      ["name", "bucketName"].includes(input) &&
+      user.session.edit((program) => {
+        const isSubject = ({ name }: Named) => user.stop.error.includes(` ${logicalName(name)} would start`);
+        for (const subject of program.buckets.filter(isSubject)) subject.bucket = undefined;
+      }),
+  ),
   on("resumeData", ({ session }, entry) => session.resumeData(entry)),
   on(
     "set",
