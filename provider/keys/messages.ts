@@ -19,7 +19,7 @@ const releaseNow = `To release the key now, run \`pulumi up\` with ${waitVariabl
 export const resume = repeat("Run the command again to continue.");
 const lateAdvice = "If they still use it then, that update keeps it as a waiting key and succeeds.";
 
-/** Warns that an old key stays valid, once per key and run. @param detail The rest of the sentence. */
+/** Warns that an old key stays valid, once per key and run, although a renamed access has two names. @param detail The rest of the sentence. */
 export function warnOfValidKey(
   ctx: RunContext,
   access: string,
@@ -27,7 +27,7 @@ export function warnOfValidKey(
   detail: string,
 ): void {
   const text = withCode("OldKeyValid", `The old account ${accountId} stays valid${detail}`);
-  ctx.log.warn("access", access, text, `OldKeyValid ${access} ${name}`);
+  ctx.log.warn("access", access, text, `OldKeyValid ${accountId} ${name}`);
 }
 
 /** Prints the first notice about an old key in a run. Progress lines and warnings report whatever else matters. */
