@@ -137,6 +137,7 @@ function wouldStartEmpty(
   return [
     `${describeUrn(urn)} would start with a new, empty ${noun}, but the store has its retained ${noun}${left.length > 1 ? "s" : ""} ` +
       `${sorted.map(describeRecord).join(" and ")}.`,
+    left.length > 1 ? "`pulumi-cosi inventory` shows when each was released." : "",
     sorted.map(({ bucketId }) => toReturn(ctx, bucket, urn, bucketId)),
     sorted.map(({ bucketId }) => toLeave(ctx, urn, bucketId)),
     toStartEmpty(stackOf(ctx, urn)),
