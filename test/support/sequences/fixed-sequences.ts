@@ -248,6 +248,19 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the revert of a rename while a stuck rollout holds a waiting key": `minio minio
+    staging add slot=a app; staging up-once; staging start-pods of=a kind=plain stalls; staging set-rotation of=a in-use=keep
+    staging change-mode slot=a mode=ro; staging up-once; staging rename slot=a alias; staging change-trigger of=a
+    staging up-failing-rollout`,
+  "a rebuild that finds two retained buckets of one resource": `minio minio
+    staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
+  "an overlap that starts with the import of a state from before a rotation": `minio minio
+    staging add slot=a app; staging set-rotation of=a; staging up-once; staging start-pods of=a kind=recreate
+    staging change-trigger of=a; staging up-failing-rollout; staging wait hours=25
+    staging set-rotation of=a days=1 overlap=24 in-use=revoke; staging import-state age=1; staging stall-pods; staging up`,
+  "a failed --replace of a renamed, lost bucket, and the return to its first name": `minio minio
+    staging add slot=a app delete; staging add slot=b; staging up; staging remove slot=a; staging up-twice
+    staging admin-delete slot=b; staging rename slot=b alias; staging remove slot=a; staging import-state age=1`,
   "a killed rebuild of a claim that now names another bucket": `minio minio
     staging add-claim slot=b; staging up; staging destroy; staging add-claim slot=b bucket=logs; staging up-killed after=2`,
   "the revert of a move of a bucket whose explicit name was removed earlier": `minio minio
@@ -779,6 +792,7 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the revert of a rename while a stuck rollout holds a waiting key": ["OldKeyHeld"],
   "the revert of a claim's rename and new bucket name": ["ForeignObject"],
   "the return from a late alias to a claim that had moved into a parent": ["DataProtected"],
   "the import of a state from before a claim's access was added, under its Pods": ["OldKeyHeld"],

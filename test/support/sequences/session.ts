@@ -546,7 +546,10 @@ export class Session {
     variables: Record<string, string> = {},
   ): Promise<Run> {
     const { run, stop } = await this.attempt(command, history, variables);
-    const [entry] = actionsIn(stop?.steps ?? [], "resumeData");
+    const entries = actionsIn(stop?.steps ?? [], "resumeData");
+    // Of several retained buckets, the user wants the one that the stack had last.
+    const lastIds = this.model.destroyed?.state.map(({ outputs }) => outputs["bucketId"]) ?? [];
+    const entry = entries.find(({ id }) => id !== undefined && lastIds.includes(id)) ?? entries[0];
     if (this.#isRebuilding && entry !== undefined && this.resumeData(entry))
       return this.#runOnce(command, history, variables);
     // A preview has changed nothing, so the user runs the printed command and goes on.

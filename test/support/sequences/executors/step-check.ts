@@ -26,7 +26,9 @@ export function checkSteps(steps: Steps, currentCall: () => EngineCall): string[
   };
   steps.delete = <Inputs, Outputs>(identity: Identity) => {
     const answer = remove<Inputs, Outputs>(identity);
-    const isUnconnected = answer.removal === "removed" && hasUnrelatedSuccessor(steps, identity);
+    const isUnconnected =
+      answer.removal === "removed" &&
+      (hasUnrelatedSuccessor(steps, identity) || hasRenamedSuccessor(steps, identity));
     if (
       !isCorrect(answer, identity, currentCall()) &&
       !(isUnconnected && currentCall().step === "superseded")
@@ -44,6 +46,14 @@ export function checkSteps(steps: Steps, currentCall: () => EngineCall): string[
 function hasUnrelatedSuccessor(steps: Steps, { type, id, lineage }: Identity): boolean {
   const firstAccount = lineage?.[0]?.[1];
   return steps.all(type).some(({ entry }) => entry?.id === id && entry.lineage?.[0]?.[1] !== firstAccount);
+}
+
+/**
+ * True if a resource that was created under another name now has the entry's first name. The calls are then the same as
+ * if the entry belonged to a resource that was renamed earlier and is removed now.
+ */
+function hasRenamedSuccessor(steps: Steps, { type, id }: Identity): boolean {
+  return steps.all(type).some((other) => other.id === id && (other.entry?.id ?? id) !== id);
 }
 
 function isCorrect(answer: DeleteStep, { id }: Identity, { entry, step, forcedBy }: EngineCall): boolean {

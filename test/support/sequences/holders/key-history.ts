@@ -34,6 +34,8 @@ export interface KeyRecord {
   replacedAfter?: number | undefined;
   /** The start of the last run that added it to the waiting keys. */
   listedAt?: number;
+  /** The same, if that run began with an imported state. */
+  relistedAt?: number;
   triggerChanged?: boolean;
   rightsLost?: boolean;
   bucketChanged?: boolean;
@@ -163,7 +165,10 @@ export class KeyHistory {
     record.replacedAfter ??= this.#start.startedAt;
     const isListed = (state: readonly StateResource[]) =>
       waitingAccounts(state).includes(accountOf(record.login));
-    if (!isListed(stack.state) && isListed(stateAfter)) record.listedAt = this.#start.startedAt;
+    if (!isListed(stack.state) && isListed(stateAfter)) {
+      record.listedAt = this.#start.startedAt;
+      if (stack.hasImported) record.relistedAt = record.listedAt;
+    }
     if (command.command === "destroy" || access === undefined || !continues(access, grantedTo)) {
       record.accessRemoved = true;
       return;

@@ -207,8 +207,8 @@ function objectionToKeeping(run: Run, events: KeyEvents, key: OldKey): Objection
   // The Secret has a key that the imported state does not know, so nothing proves yet that it lacks this one.
   const isAnnounced = new RegExp(`${accountOf(key.login)} stays valid.*does not have the new key yet`);
   if (hasUnlistedKeyInSecret(run) && isAnnounced.test(run.result.output)) return undefined;
-  // A state from before a rotation repeats it, and so starts its overlap again.
-  const since = Math.max(key.lastPublished, run.stack.hasImported ? (key.listedAt ?? 0) : 0);
+  // A state from before a rotation repeats it, and so starts its overlap again. Later runs continue that overlap.
+  const since = Math.max(key.lastPublished, (run.stack.hasImported ? key.listedAt : key.relistedAt) ?? 0);
   if (events.startedAt < since + (overlapHours ?? key.longestOverlapHours) * hourMs)
     return isJustReplaced ? objectionToSilence(run, staying) : undefined;
   // After a failed grant, the state lists the key that the Secret still has. The retry treats it as the first run would.
