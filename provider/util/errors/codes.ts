@@ -29,7 +29,7 @@ interface InputCodes {
   UnsupportedState: never;
   /** The installed `@pulumi/pulumi` lacks or has changed a private function or field that this package needs. Install the version in the message, or a newer pulumi-cosi. */
   UnsupportedPulumiSdk: never;
-  /** A bucket or account was not deleted, because another resource of the program may use it. Resolve the conflict in the message and run `pulumi up`. */
+  /** A bucket or account was not deleted, because another resource of the program may use it. Resolve the conflict in the message and run `pulumi up`. `--target`, `--exclude` or `--exclude-protected` may have skipped that resource, also through a `PULUMI_OPTION_*` variable. A vendor's driver does not report its store, so two resources with the same driver name and bucket ID also cause this error. */
   OwnershipUnclear: never;
   /** The driver returned NOT_FOUND for a revoke, but the key may still be valid. If the account is gone, set `revokeNotFound: "ignore"` or `PULUMI_COSI_REVOKE_NOT_FOUND=ignore`. */
   RevokeNotFound: never;
@@ -59,23 +59,23 @@ interface DriverCodes {
   StoreForbidden: never;
   /** The Secret of a Driver's `credentialsFromSecret` or `caFromSecret` does not exist or lacks a valid value. Correct the Secret or the input. */
   StoreSecretInvalid: never;
-  /** A Secret would get a loopback address, which in a Pod is the Pod itself. Set the Driver's `s3.clientEndpoint` or `postgres.clientHost` to [the address that Pods use](secret.md#a-loopback-address), or use `service` for a server in the cluster. For a new Secret in a cluster on your own machine, this is only a warning. */
+  /** A Secret would get a loopback address, which in a Pod is the Pod itself. Set the Driver's `s3.clientEndpoint` or `postgres.clientHost` to [the address that Pods use](secret.md#a-loopback-address), or use `service` for a server in the cluster. For a new Secret in a cluster on your own machine, this is only a warning. A Secret that already has such an address keeps it. */
   LoopbackEndpoint: never;
   /** A certificate or key is unusable, or the TLS handshake failed. Correct the Driver's `tls` input or renew the certificate. */
   DriverTlsFailed: never;
   /** The server has a different name, contract or protocol than expected. Correct the endpoint or `contract`. A bundled driver must keep its name. If another driver was renamed, set `driverName`. */
   WrongDriver: never;
-  /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. A copy of a PostgreSQL server also needs its [role comments and memberships](database-reference.md#upgrade-to-a-new-server). As a warning, it names the data or the keys that a [move](moving-stores.md#deletes-during-a-move) has left in a store. */
+  /** The driver is configured for a different store than the one that holds the resource. Restore its settings. If the store moved, set `PULUMI_COSI_ACCEPT_STORE` as the message shows. Even if the store has the ownership record, you must confirm a new address with another AWS account or PostgreSQL server, and the new address of an adopted bucket with `settings`. A copy of a PostgreSQL server also needs its [role comments and memberships](database-reference.md#upgrade-to-a-new-server). As a warning, it names the data or the keys that a [move](moving-stores.md#deletes-during-a-move) has left in a store. */
   WrongStore: never;
   /** A warning: a key was not revoked or data was not deleted, because `PULUMI_COSI_STORE_GONE` confirms that [the store is gone](recovery.md#the-store-is-gone). If it returns, delete them there. */
   StoreGone: never;
-  /** The bucket, database or account was deleted in the store, and another stack has created one with its name, or `takeOwnershipFrom` has transferred it. It is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name, or adopt it if it has your data. */
+  /** The bucket, database or account was deleted in the store, and another stack has created one with its name, or `takeOwnershipFrom` has transferred it. It is never changed. Remove the resource from the program and run `pulumi up`. You can then add it with another name, or adopt it if it has your data. The state of an early release may not name a bucket's owner. If such a bucket is yours, as after `pulumi state move`, set `PULUMI_COSI_ACCEPT_OWNER` as the message shows. */
   OtherOwner: never;
   /** The state says `Delete`, but the store has recorded a later `Retain`, or that the data is older than the resource. The data is retained. Delete it in the store. If the stack still has its Driver, you can instead apply the resource again with `Delete` and `protectData: false`, then remove it. */
   RetainedAtStore: never;
   /** The store could not record that a bucket or database is retained. Its data is retained, but an older state with `Delete` could still delete it. If the resource is still in the program, each `pulumi up` tries again. */
   PolicyNotRecorded: never;
-  /** An entry of `cosi:resumeData` names data that its resource cannot [return to](several-stacks.md#rules-of-an-entry). Nothing was changed. Correct the entry, or remove it with the command in the message. */
+  /** An entry of `cosi:resumeData` names data that its resource cannot [return to](several-stacks.md#rules-of-an-entry), for example because the data is gone or another stack has taken ownership. Nothing was changed. Correct the entry, or remove it with the command in the message. */
   DataNotResumable: never;
   /** The driver reports a name that the contract does not allow. Correct the name in the driver's configuration. */
   InvalidDriverName: never;
@@ -91,13 +91,13 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. To revert the move of a renamed claim, set `name` to the claim's name in the cluster. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
   DataProtected: never;
-  /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. */
+  /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. After a [rebuild](several-stacks.md#a-staging-stack-that-is-rebuilt), one update with `--continue-on-error` prints the commands of all resources. */
   DataLeftBehind: never;
   /** A renamed resource was removed and is declared again, so no state has the default name of its Secret. [Set the name](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
   NameRequired: never;
-  /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. */
+  /** The state of a plugin resource lacks the environment of its Driver. Run `pulumi up` with the resource in the program before you delete it. Then verify that the resources in the warnings are in the intended store. */
   IncompleteReference: never;
   /** The driver or its store does not support a setting, a narrow key, roles or `additionalBuckets`. Remove the input. After you upgrade or reconfigure the driver, run `pulumi up` once with `PULUMI_COSI_RECHECK_CAPABILITIES=1`. */
   UnsupportedFeature: never;
@@ -111,7 +111,7 @@ interface BucketCodes {
   UnsupportedBySource: never;
   /** An adopted bucket is never deleted. Set its deletion policy to `Retain`. */
   AdoptedBucket: never;
-  /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. After a [change of `contract`](drivers.md#change-the-contract), the driver does not know the id of a bucket. */
+  /** The bucket or database to adopt does not exist. Correct its id. `pulumi-cosi inventory` lists the buckets of a store. After a [change of `contract`](drivers.md#change-the-contract) to `cosi.v1alpha2`, the driver does not know the id of a bucket. A change to `cosi.v1alpha1` has no such check. */
   BucketNotFound: never;
   /** `takeOwnershipFrom` does not name the owner of the bucket or database, or the driver cannot transfer it. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
@@ -147,23 +147,23 @@ interface AccessCodes {
   AccessInterrupted: never;
   /** Warning: an access with `additionalBuckets` gets another `bucket`. That is a move, so its old key is revoked without an overlap, also for the buckets that stay. To keep the key, keep the former bucket first. Otherwise let the update restart its workloads, or move them to a second access first. */
   FirstBucketChanged: never;
-  /** Workloads still use an old key, so it was not revoked, reissued or released to the provider that deletes it. Fix their rollout or restart them, then run `pulumi up`. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. */
+  /** Workloads still use an old key, so it was not revoked, reissued or released to the provider that deletes it. Fix their rollout or restart them, then run `pulumi up`. You can also revert the change. For a slow rollout, raise `rotation.waitSeconds`. `PULUMI_COSI_POD_WAIT_SECONDS=0` ends the key anyway. For a `--replace` of the access, so does `rotation.whenInUse: "revoke"`. */
   OldKeyHeld: never;
-  /** The named workloads started with a key that is now revoked, or that another provider may delete. Restart them. If an update could not restart them after a `trigger`, a move or a loss of rights, it fails once, so run `pulumi up` again. To let Jobs finish in later rotations, set `rotation.whenInUse` to `"keep"`, or `rotation.overlapHours`. For a key from `existingAccount`, set its `waitForPods`. */
+  /** The named workloads started with a key that is now revoked, or that another provider may delete. Restart them. If an update could not restart them after a `trigger`, a move or a loss of rights, it fails once, so run `pulumi up` again. The retry of an update that was killed after the revoke also fails once. To let Jobs finish in later rotations, set `rotation.whenInUse` to `"keep"`, or `rotation.overlapHours`. For a key from `existingAccount`, set its `waitForPods`. */
   OldKeyInUse: never;
   /** The Pods that use a key could not be listed. A routine rotation stops for that, and any other key is revoked with this warning. Allow `list` on Pods in the Secret's namespace, or set `rotation.whenInUse` to `"revoke"`. `waitForPods` on a resource that writes no Secret also gives this warning. */
   PodsUnchecked: never;
   /** Warning: an old key is still valid, for its overlap or for the named workloads. Restart those, and run `pulumi up` after the overlap. To revoke it now, set `rotation.overlapHours` to 0, or run `pulumi up` with `PULUMI_COSI_POD_WAIT_SECONDS=0` if there is no overlap. If they reload the Secret, set `rotation.whenInUse` to `"revoke"`. */
   OldKeyValid: never;
-  /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights, unless the message names another step. Undo any other change in the store, or change `rotation.trigger`. */
+  /** Warning: the rights of an account were changed in the store, or it was disabled. `pulumi up --refresh` removes added rights, unless the message names another step. Undo any other change in the store, or change `rotation.trigger`. A scheduled rotation skips a restricted account and tries again one period later, although the preview shows a replacement. Nothing restarts, except that under a saved plan, Pods with `podAnnotations` roll out with the same key. */
   AccountChanged: never;
-  /** Warning: the store has an account of an access that the state lacks, as after a restore of either. `pulumi up --refresh` revokes it once no Pod needs it, unless the message asks you to delete it in the store. */
+  /** Warning: the store has an account of an access that the state lacks, as after a restore of either. `pulumi up --refresh` revokes it once no Pod needs it, unless the message asks you to delete it in the store, as for an account with another owner. */
   UntrackedKey: never;
   /** An account has lost its ownership record, for example because its MinIO policy was overwritten. Replace its key as after a leak. If the key in the state no longer proves that the account is yours, delete the account as the message says, and repeat the command. A bucket without its record may be someone else's, so it gets no new access and no risky setting. Check its objects, then [confirm it or give it up](recovery-reference.md#a-bucket-has-lost-its-record). */
   RecordMissing: never;
-  /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. If it comes from `existingAccount`, correct that input, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false` to use the key anyway. */
+  /** The store rejects the key of an access. After a refresh, `pulumi up` gives it a new secret. If the key is new, check the driver and its parameters. If it comes from `existingAccount`, correct that input, or set `PULUMI_COSI_VERIFY_CREDENTIALS=false` to use the key anyway, as you must if the store learns the key from the Secret. */
   KeyRejected: never;
-  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, the update of a `trigger` fails for this only once. A key is also tried after a [change of `contract`](drivers.md#change-the-contract). `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
+  /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, the update of a `trigger` fails for this only once. A key is also tried after a [change of `contract`](drivers.md#change-the-contract), if the driver has dropped the contract that granted it. A key that cannot be tried, such as a waiting one, causes a warning. `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
   KeyStillValid: never;
   /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
   KeyUnverified: never;
@@ -175,9 +175,9 @@ interface AccessCodes {
   SecretNotRotated: never;
   /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
   RevertedKeyInUse: never;
-  /** A `trigger` has replaced a login of an [existing database](existing-database.md#end-the-move), but the role that it acted as can still log in, possibly with a password that a leaked login has set. Run the SQL in the message. The update fails for this only once. */
+  /** A `trigger` has replaced a login of an [existing database](existing-database.md#end-the-move), but the role that it acted as can still log in, possibly with a password that a leaked login has set. Run the SQL in the message. The update fails for this only once, and a scheduled rotation only warns. */
   RoleCanLogIn: never;
-  /** A removal would restore the login of a role with `NOLOGIN` to an adopted Secret. [Enable the role with a new password](existing-database.md#leave), and repeat the command. */
+  /** A removal would restore the login of a role with `NOLOGIN` to an adopted Secret. Give the role a new password, and put it in the Secret `<name>-before-adoption`. Then run the SQL in the message, and repeat the command. If no application needs that login any more, delete that Secret instead. */
   RoleDisabled: never;
   /** `restartWorkloads: true` lacks a right, or the API server did not accept a restart. Fix the cause in the message and run `pulumi up`, or remove the input. In a rotation, the error also says [whether the old key is valid](rotation-reference.md#failed-updates). */
   RestartFailed: never;
@@ -193,7 +193,7 @@ interface AccessCodes {
 
 /** Kubernetes */
 interface KubernetesCodes {
-  /** An object with this name exists and this stack does not own it. Choose another name, or [adopt an application's Secret](moving-in.md). Delete the object only if nothing uses or declares it. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. */
+  /** An object with this name exists and this stack does not own it. Choose another name, or [adopt an application's Secret](moving-in.md). Delete the object only if nothing uses or declares it. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. A Secret that was restored without its ownerReference also causes this error. If that Secret is older than a rotation, follow the message, and then restart the Pods that have read the restored key. */
   ForeignObject: never;
   /** Warning: `adoptSecret` has adopted a Secret with the label or annotation of a controller, which may restore the old key or delete the Secret. Make that controller stop managing the Secret, or set another `secretName`. */
   SecretManaged: never;
@@ -223,9 +223,9 @@ interface KubernetesCodes {
   ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
-  /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. */
+  /** A controller, sidecar or operator would act on the same objects. Set `mode: "controller"` or stop it. If the check is mistaken, disable it with `install({ allowController: true })`. It never blocks a rotation or `destroy`. It only warns if it finds another driver's sidecar, or if you lack its [permissions](permissions.md#claims-in-direct-mode). */
   ControllerConflict: never;
-  /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. To remove resources whose version is no longer served, set the `PULUMI_COSI_VERSION_GONE` that the message gives. */
+  /** An installed CRD has the wrong scope, version or schema, or is not established. Install the required version or use another cluster. To remove resources whose version is no longer served, set the `PULUMI_COSI_VERSION_GONE` that the message gives. In direct mode, a refresh drops the objects of `@pulumi/kubernetes` from the state, and `pulumi up` then fails until you have removed the model's classes too. */
   UnusableCrd: never;
 }
 
@@ -251,7 +251,7 @@ interface ClaimCodes {
 
 /** Controller mode and classes by name */
 interface ControllerCodes {
-  /** The cluster's controller did not finish in time. Fix the cause in the message and run the command again. */
+  /** The cluster's controller did not finish in time. Fix the cause in the message and run the command again, which continues with the same objects. To wait longer, raise `timeoutSeconds`. */
   ControllerTimeout: never;
   /** The `mode` of an existing claim cannot change. Revert it. To migrate, retain the bucket, remove the claim, and bind a new claim to the existing bucket. */
   ModeChanged: never;
