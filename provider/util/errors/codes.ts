@@ -115,7 +115,7 @@ interface BucketCodes {
   BucketNotFound: never;
   /** `takeOwnershipFrom` does not name the owner of the bucket or database, or the driver cannot transfer it. Nothing was changed. Name the owner that the message gives, or remove the input. */
   OwnershipNotTaken: never;
-  /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. With a vendor's driver, [a key cannot simply be removed](object-bucket-claims.md#quotas-and-other-settings). */
+  /** COSI cannot change the parameters of a bucket. Revert the change and use `settings`, or set `configChange: "resend"` on the claim. A vendor's driver may keep a setting whose key you remove from `additionalConfig`, so first set the key to the value that turns the setting off. You can remove a key whose value is `""`. */
   ImmutableParameters: never;
   /** The driver reported success, but its response is unusable. The bucket may exist. Fix the driver and run `pulumi up` again. */
   InvalidCreateResponse: never;
@@ -185,7 +185,7 @@ interface AccessCodes {
   NotRestarted: never;
   /** Warning: with `restartWorkloads: false`, a new `rotation.trigger` revokes the old key under the Pods that use it. Remove that input, or put `podAnnotations` in their Pod template. If the application rereads its Secret, set `rotation.whenInUse` to `"revoke"`. */
   RestartNeeded: never;
-  /** A workload that the update restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` if its Pods start slowly, then run `pulumi up`. Ctrl-C during that wait also gives this error. */
+  /** A workload that the update restarted has fewer new replicas available than it had before. Fix it, or raise `rotation.waitSeconds` if its Pods start slowly, then run `pulumi up`. Ctrl-C during that wait also gives this error. The time limit starts again with each replica that becomes available, unless the update changes a `trigger` or the old key can wait. */
   WorkloadUnavailable: never;
   /** Warning: the update restarts the named workloads, but does not [wait for the result](rotate-keys.md#restart-workloads). Check them with `kubectl rollout status`. */
   RestartUnchecked: never;
