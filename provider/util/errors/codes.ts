@@ -93,7 +93,7 @@ interface DriverCodes {
 interface BucketCodes {
   /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. To revert the move of a renamed claim, set `name` to the claim's name in the cluster. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
   DataProtected: never;
-  /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. After a [rebuild](several-stacks.md#a-staging-stack-that-is-rebuilt), one update with `--continue-on-error` prints the commands of all resources. */
+  /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. After a [rebuild](several-stacks.md#a-staging-stack-that-is-rebuilt), one update with `--continue-on-error` prints the commands of all resources. A resource with a fixed name cannot start empty, because its retained data has that name. Resume the data, even if it is empty, or choose another name. */
   DataLeftBehind: never;
   /** A renamed resource was removed and is declared again, so no state has the default name of its Secret. [Set the name](recovery-reference.md#revert-a-replacement-or-a-removal) that the message gives. It is a warning if nothing shows that the resource has existed. */
   NameRequired: never;
@@ -173,7 +173,7 @@ interface AccessCodes {
   SharedAccount: never;
   /** The old account of a rotation was not revoked because the Secret still contains its keys. Run `pulumi up` without `--target`. */
   SecretNotRotated: never;
-  /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. */
+  /** A revert or removal would return a Secret to its earlier key, but Pods have started with the later one, which stays valid. Restart those Pods, then repeat the command. For an [adopted Secret](moving-in.md#adopted-secrets), first copy its backup into it. You can also safely revert that removal. */
   RevertedKeyInUse: never;
   /** A `trigger` has replaced a login of an [existing database](existing-database.md#end-the-move), but the role that it acted as can still log in, possibly with a password that a leaked login has set. Run the SQL in the message. The update fails for this only once, and a scheduled rotation only warns. */
   RoleCanLogIn: never;
@@ -219,7 +219,7 @@ interface KubernetesCodes {
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. An empty or missing `kubeconfig` or `context` has the same effect, also in a Driver. Use only a provider, or set `kubeconfig`. For an existing resource this is a warning. */
   AmbiguousCluster: never;
-  /** New settings replace a Kubernetes provider, also the default one, which would delete a component's namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, run the repair that the error prints before anything else. It is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
+  /** New settings replace a Kubernetes provider, also the default one, which would delete a component's namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, the namespace already awaits its deletion, and a revert stops too. Do not remove the component. First run the repair that the error prints, which changes only the state. It is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
   ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
