@@ -83,7 +83,10 @@ export interface BucketWebsite {
   errorDocument?: pulumi.Input<string>;
 }
 
-/** Sends events, which contain object names, to one target. */
+/**
+ * Sends events, which contain object names, to one target. Write `prefix` and `suffix` as they appear in object names.
+ * The exception is a plus sign on Amazon S3, which you write as `%2B`.
+ */
 export interface BucketNotification {
   /** The ARN of a queue, topic or function that the store's administrator created. */
   target: pulumi.Input<string>;

@@ -66,7 +66,9 @@ export interface PostgresServerArgs {
    */
   password?: pulumi.Input<string>;
   /**
-   * The administrator's TLS certificate as PEM text. With it, a password is optional. Workloads never receive it.
+   * The administrator's TLS certificate as PEM text. With it, a password is optional. Workloads never receive it,
+   * so `pg_hba.conf` must accept passwords for all other roles. After you renew it, run `pulumi up`, because
+   * `pulumi destroy` uses the stored one.
    *
    * @default The certificate in `credentialsFromSecret`, if any.
    */

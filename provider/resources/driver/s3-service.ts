@@ -16,7 +16,10 @@ export interface S3ServiceArgs {
   namespace: pulumi.Input<string>;
   /** Name of the Service. Its newest ready Pod is used, or without a selector the Pod of its endpoints. */
   name: pulumi.Input<string>;
-  /** Number or name of the Service's port for the S3 API. */
+  /**
+   * Number or name of the Service's port for the S3 API. If the number behind a name changes, set the new number here,
+   * so that existing Secrets are updated.
+   */
   port: pulumi.Input<number | string>;
   /**
    * Number or name of the port of Garage's admin API, on the Service or else on its Pods. Required for Garage.

@@ -37,7 +37,7 @@ interface InputCodes {
 
 /** Drivers */
 interface DriverCodes {
-  /** The driver returned an error, or the connection failed during a call. The first line has the cause and advice, and the last one the RPC, the gRPC code and the resource. Fix the cause and run the same command again. */
+  /** The driver returned an error, or the connection failed during a call. The first line has the cause and advice, and the last one the RPC, the gRPC code and the resource. Fix the cause and run the same command again. If emptying a large bucket exceeds the Driver's [time limit](drivers.md#timeouts-and-retries), just repeat the command. */
   DriverCallFailed: never;
   /** The driver is not running, listens elsewhere, or its socket is not accessible. Check the endpoint. For a slow start, raise `connectTimeoutSeconds`. */
   DriverUnreachable: never;
@@ -91,7 +91,7 @@ interface DriverCodes {
 
 /** Buckets */
 interface BucketCodes {
-  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked, weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. To revert the move of a renamed claim, set `name` to the claim's name in the cluster. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
+  /** The change would replace a bucket and delete its data, claim a bucket name that could not be checked (unless its class is known to have `Retain`), weaken the lock or policy of an adopted bucket, expire, lock or publish the objects of another stack's bucket, or lower the connection limit of its database. Revert it, or set `protectData: false`. A replacement needs that in a separate update first, and so does a [new address of the store](moving-stores.md#deletes-during-a-move). A [reverted rename](recovery.md#revert-a-rename) needs the alias that the error prints. To revert the move of a renamed claim, set `name` to the claim's name in the cluster. A [lifecycle rule that loses its filter](settings.md#a-rule-that-loses-its-filter) needs a new `id`, whatever `protectData` says. The error also stops a deletion if [the state cannot be read](recovery-reference.md#when-the-state-cannot-be-read). */
   DataProtected: never;
   /** The update would move an application from its bucket or database to another one, or keep it from returning. Add the alias or adopt the data, as the message describes. To [leave the data on purpose](deletion.md#leave-data-on-purpose), run the `pulumi config set` command in the message. After a [rebuild](several-stacks.md#a-staging-stack-that-is-rebuilt), one update with `--continue-on-error` prints the commands of all resources. A resource with a fixed name cannot start empty, because its retained data has that name. Resume the data, even if it is empty, or choose another name. */
   DataLeftBehind: never;
@@ -125,7 +125,7 @@ interface BucketCodes {
   DeploymentNotReady: never;
   /** The store no longer has the bucket. Restore it, or [replace it with an empty one](recovery.md#the-store-lost-its-data). */
   BucketMissing: never;
-  /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. */
+  /** The store rejected the value of a setting. The bucket exists. Change or remove the setting and run `pulumi up`. MinIO and Silo apply a bucket policy only to anonymous requests, so a new `Deny` statement is rejected unless it limits public access. [Limit the key](least-privilege.md) instead. */
   SettingRejected: never;
   /** The claim's class sets this value or does not allow it. Remove the setting, or ask the owner of the class to allow it. */
   SettingNotAllowed: never;
@@ -165,7 +165,7 @@ interface AccessCodes {
   KeyRejected: never;
   /** The driver reported a successful revoke, but the key still works. Delete the account in the store and retry. Without `verifyCredentials`, the update of a `trigger` fails for this only once. A key is also tried after a [change of `contract`](drivers.md#change-the-contract), if the driver has dropped the contract that granted it. A key that cannot be tried, such as a waiting one, causes a warning. `PULUMI_COSI_VERIFY_CREDENTIALS=false` turns the check off. */
   KeyStillValid: never;
-  /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. */
+  /** Warning: the store was unreachable, or its response does not show whether the key is valid. Check the endpoint, `caBundle`, the key's permission to list the bucket, and the administrator's to list accounts. On Ceph and IAM, the search for accounts fails after 30 seconds. */
   KeyUnverified: never;
   /** Warning: a token has expired or expires soon. Run `pulumi up`; if that does not renew it, check the driver and change `rotation.trigger`. */
   TokenExpiring: never;
@@ -195,7 +195,7 @@ interface AccessCodes {
 interface KubernetesCodes {
   /** An object with this name exists and this stack does not own it. Choose another name, or [adopt an application's Secret](moving-in.md). Delete the object only if nothing uses or declares it. After a [rename or its revert](recovery.md#revert-a-rename), add the alias that the error prints. A Secret that was restored without its ownerReference also causes this error. If that Secret is older than a rotation, follow the message, and then restart the Pods that have read the restored key. */
   ForeignObject: never;
-  /** Warning: `adoptSecret` has adopted a Secret with the label or annotation of a controller, which may restore the old key or delete the Secret. Make that controller stop managing the Secret, or set another `secretName`. */
+  /** Warning: `adoptSecret` has adopted a Secret with the label or annotation of Argo CD 2, Kyverno or kubernetes-replicator, which may restore the old key or delete the Secret. Make that controller stop managing the Secret, or set another `secretName`. */
   SecretManaged: never;
   /** An object that the resource needs does not exist. Create it, or run `pulumi up --refresh` if the stack manages it. */
   ObjectMissing: never;
@@ -219,7 +219,7 @@ interface KubernetesCodes {
   ClusterChanged: never;
   /** A component's `context`, or the `kubeconfig` of its bucket, leads to another cluster than its provider, or it lacks the provider that `pulumi:disable-default-providers` requires. An empty or missing `kubeconfig` or `context` has the same effect, also in a Driver. Use only a provider, or set `kubeconfig`. For an existing resource this is a warning. */
   AmbiguousCluster: never;
-  /** New settings replace a Kubernetes provider, also the default one, which would delete a component's namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, the namespace already awaits its deletion, and a revert stops too. Do not remove the component. First run the repair that the error prints, which changes only the state. It is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
+  /** New settings replace a Kubernetes provider, also the default one, which would delete a component's namespace and the volume claims in it. [Apply a `clusterIdentifier` first](clusters.md#a-new-address-or-certificate-authority). After an update without a preview, the namespace already awaits its deletion, and a revert stops too. Do not remove the component. First run the repair that the error prints, which changes only the state. `ProviderReplaced` is only a warning if the preview does not know the kubeconfig, or if the state cannot be read. */
   ProviderReplaced: never;
   /** `install({ resourceName })`, or its default, changed in an existing stack, or `--replace` replaced the CustomResourceDefinitions resource. Restore the name, or set the `stackId` that the message gives. */
   InstallationRenamed: never;
@@ -231,7 +231,7 @@ interface KubernetesCodes {
 
 /** Claims and classes */
 interface ClaimCodes {
-  /** The class does not exist in the cluster. Create it or correct the name. */
+  /** The class does not exist in the cluster. An update waits up to 20 seconds for it, in case the same update creates it. Create it or correct the name. */
   ClassNotFound: never;
   /** The status of a claim or Bucket object is not ready. Run `pulumi up --refresh` in the stack that owns it. */
   BucketNotReady: never;

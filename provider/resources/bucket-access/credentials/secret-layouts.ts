@@ -3,11 +3,14 @@ import { CosiError, type Message } from "../../../util/errors";
 /**
  * A ready-made configuration for an S3 client:
  *
- * - `aws-credentials`: the key `cloud`, an AWS credentials and config file.
+ * - `aws-credentials`: the key `cloud`, an AWS credentials and config file for `AWS_CONFIG_FILE`. The JavaScript SDK
+ *   ignores its CA and path style, so use `NODE_EXTRA_CA_CERTS` and `forcePathStyle` there.
  * - `velero`: the key `cloud`, with only the key. Velero takes the other values from its storage location.
- * - `thanos`: the key `objstore.yml`.
+ * - `thanos`: the key `objstore.yml`, which includes any `prefix`.
  * - `rclone`: the key `rclone.conf`, with the remotes `store:` and `bucket:`, and `prefix:` if the key has one.
- * - `service-binding`: one key per value, following the Service Binding specification.
+ *   A private CA needs rclone 1.71.
+ * - `service-binding`: the keys `type`, `uri`, `host`, `port`, `username`, `password`, `bucket`, `prefix`, `region`,
+ *   `path-style` and `certificates`, following the Service Binding specification. The Secret's type remains `Opaque`.
  *
  * Without a key, only `aws-credentials` and `rclone` work. rclone then also needs the Secret's `AWS_*` variables.
  */
