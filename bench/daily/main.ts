@@ -25,7 +25,7 @@ const scenarios = new Map(
   }),
 );
 
-const usage = `Usage: npm run bench:daily -- [--against <built checkout>] [--pulumi <other CLI>] [scenario[=size] ...]
+const usage = `Usage: npm run bench:daily -- [--against <built checkout>] [--pulumi <other CLI>] [--repeats <runs>] [scenario[=size] ...]
 Scenarios: ${[...scenarios].map(([name, { defaultSize }]) => `${name}=${defaultSize}`).join(" ")}`;
 
 function parseScenario(text: string) {
@@ -37,9 +37,14 @@ function parseScenario(text: string) {
 
 async function main(): Promise<void> {
   const { values, positionals } = parseArgs({
-    options: { against: { type: "string" }, pulumi: { type: "string" } },
+    options: {
+      against: { type: "string" },
+      pulumi: { type: "string" },
+      repeats: { type: "string", default: "1" },
+    },
     allowPositionals: true,
   });
+  if (!/^[1-9]\d*$/.test(values.repeats)) throw new Error(usage);
   const selected = (positionals.length === 0 ? [...scenarios.keys()] : positionals).map(parseScenario);
   const other = values.against === undefined ? undefined : new Checkout(values.against);
   const builds = [
@@ -53,7 +58,12 @@ async function main(): Promise<void> {
     console.log(`\n${name}\n`);
     print(scenario.columns);
     print(scenario.columns.map(() => "---"));
-    for await (const row of scenario.rows(size, { builds, pulumi: values.pulumi })) print(row);
+    for await (const row of scenario.rows(size, {
+      builds,
+      pulumi: values.pulumi,
+      repeats: Number(values.repeats),
+    }))
+      print(row);
   }
   console.log(`\n${await toolBuilds()}`);
 }

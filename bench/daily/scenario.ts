@@ -13,6 +13,8 @@ export interface Settings {
   readonly builds: readonly Build[];
   /** Another Pulumi CLI to compare the pinned one with. */
   readonly pulumi: string | undefined;
+  /** How often `buckets` and `claims` run each build. They report the medians. */
+  readonly repeats: number;
 }
 
 /** A measurement that gives one table. */
