@@ -22,7 +22,6 @@ export const applications: readonly Application[] = [
     name: "barman",
     title: "Barman",
     client: pip("barman"),
-    withPrefix: { allowBucketListing: true },
     language: "sh",
     setup: `archive="${folderUrl}postgres"`,
     prepare: "WAL_FILE=000000010000000000000001; cp data.csv $WAL_FILE",
@@ -33,7 +32,7 @@ export const applications: readonly Application[] = [
     read: `barman-cloud-wal-restore "$archive" db "$WAL_FILE" restored`,
     print: "cat restored",
     note:
-      "Barman calls `HeadBucket` before it archives, which a prefix cannot limit. " +
+      "With a `prefix`, Barman 3.20 also needs `allowBucketListing: true`, because it calls `HeadBucket`. " +
       "See also the [CloudNativePG recipe](../examples/charts/README.md#cloudnativepg).",
   },
   {
