@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { advised, ScriptStack } from "../../support/recovery/advice/script-stack";
 import { bucket, type Server } from "../../support/recovery/advice/servers";
-import { printedEntries } from "../../support/resume-data";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
 import { TestCluster } from "../../support/sequences/stores/test-cluster";
@@ -95,20 +94,7 @@ describe("the way back to retained data after destroy, in the other claim models
       for (const id of await server.ids()) await server.delete(id);
     });
 
-    const generated = 'storageClass, generateBucketName: "shop"';
     const named = 'storageClass, bucketName: "orders"';
-    it("returns to its generated bucket once a new bucketName is removed again", async () => {
-      const [stack, id] = await destroyedWithData(program(generated));
-      const error = await stack.fails(program(named));
-      assert.match(
-        error,
-        /\[DataLeftBehind\] .* generated name instead of bucketName in this stack, and run/,
-      );
-      await stack.up(program(generated), { resumeData: printedEntries(error) });
-      await assertHasData(id);
-      await stack.destroy();
-    });
-
     it("adopts its bucketName without an entry", async () => {
       const [stack, id] = await destroyedWithData(program(named));
       assert.match(

@@ -239,6 +239,20 @@ describe("the way back to retained data after destroy or a move [DATA-020]", fun
     describeMoves(bucketClaim, moves);
     describeMoves(objectBucketClaim, moves);
 
+    it("returns an ObjectBucketClaim to its generated bucket once a new bucketName is removed again", async () => {
+      const generated = objectBucketClaim.program("staging", 'reclaimPolicy: "Retain"');
+      const login = async () => objectBucketClaim.login((await cluster.secrets()).get("staging/shop") ?? {});
+      const stack = await scriptStack("staging", bucket);
+      await stack.up(generated);
+      await bucket.write(await login());
+      await stack.destroy();
+      const error = await stack.fails(generated.replace("generateBucketName", "bucketName"));
+      assert.match(error, /\[DataLeftBehind\] .* generated name instead of bucketName in this stack/);
+      await stack.up(generated, { resumeData: printedEntries(error) });
+      assert.ok(await bucket.hasData(await login()));
+      await stack.destroy();
+    });
+
     /** The requests that reach the store through a proxy, which can reject some of them. */
     const requests: string[] = [];
     const isListing = (request: string) => /^GET \/(\?|$)/.test(request);
