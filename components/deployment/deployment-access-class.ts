@@ -21,7 +21,7 @@ export interface DeploymentAccessClassArgs extends ClassDriverArgs, MetadataArgs
 }
 
 /**
- * A DeploymentAccessClass (platform.plural.sh/v1alpha1). Changes do not affect existing accesses.
+ * A DeploymentAccessClass (platform.plural.sh/v1alpha1). An existing access gets a change with its next login.
  *
  * @example
  * ```ts

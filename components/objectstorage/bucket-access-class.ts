@@ -30,7 +30,7 @@ export interface BucketAccessClassOptions
 }
 
 /**
- * A BucketAccessClass (objectstorage.k8s.io). Changes do not affect existing accesses.
+ * A BucketAccessClass (objectstorage.k8s.io). An existing access gets a change with its next key.
  *
  * @example
  * ```ts

@@ -35,7 +35,8 @@ export interface BucketAccessRotation {
    */
   trigger?: pulumi.Input<string | number | boolean>;
   /**
-   * Days after which the next `up` rotates, counted from the last rotation or from when `rotation` was first set.
+   * Days after which the next `up` rotates, counted from the last rotation or from when `rotation` was first set. In
+   * controller mode, they count from the grant of the key.
    *
    * @default none
    */
