@@ -1,7 +1,7 @@
 import { describeDriver } from "../driver/settings";
 import type { RunContext } from "../run/context";
 import type { OwnedObject } from "../run/ownership";
-import { CosiError } from "../util/errors";
+import { CosiError, step } from "../util/errors";
 import { identifyAccess, identifyBucket, type DriverResource } from "../run/resource-id";
 import { decideDeletion, type DeletionFacts } from "./decision";
 
@@ -53,13 +53,20 @@ export function isUsedByAnotherResource(
   if (elsewhere !== undefined && process.env[distinctVariable]?.split(",").includes(id) === true)
     return false;
   const what = `The ${kind} ${name} of driver ${driver.driverName} was not ${action}`;
-  throw new CosiError(
-    "OwnershipUnclear",
-    elsewhere === undefined
-      ? `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +
-          `up\` again. If ${resource} needs its own ${kind}, give it another name.`
-      : `${what}: ${resource} has the same id at the driver at ${elsewhere}. If that serves the same store as ` +
-          `the driver at ${describeDriver(driver)}, remove the old resource with \`pulumi state delete\`. ` +
-          `Otherwise run the command again with ${distinctVariable}=${id}.`,
-  );
+  if (elsewhere === undefined) {
+    throw new CosiError(
+      "OwnershipUnclear",
+      `${what}: ${resource} requested the same name in this run and failed. Fix that error and run \`pulumi ` +
+        `up\` again. If ${resource} needs its own ${kind}, give it another name.`,
+    );
+  }
+  throw new CosiError("OwnershipUnclear", [
+    `${what}: ${resource} has the same id at the driver at ${elsewhere}.`,
+    // A bundled driver compares the two stores itself, if both respond.
+    kind === "access"
+      ? ""
+      : step("If a store did not respond, repeat the command once it does.", { do: "checkStore" }),
+    `If the driver at ${describeDriver(driver)} serves the same store, remove the old resource with \`pulumi state ` +
+      `delete\`. Otherwise run the command again with ${distinctVariable}=${id}.`,
+  ]);
 }

@@ -248,6 +248,9 @@ export const recoverySequences: Readonly<Record<string, string>> = {
 
 /** Failures that `soak --part search` found. They run only on fake stores, so they can use every operation. */
 export const searchSequences: Readonly<Record<string, string>> = {
+  "the delete of a moved bucket whose name is the same in both stores, while the old store is down": `minio minio
+    staging declare-drivers; staging add slot=a unprotected bucket=logs delete; staging add slot=b; staging up-once
+    staging change-driver slot=a to=next; staging up-replace slot=b; staging remove slot=b; staging up-without-store store=first`,
   "the revert of a rename while a stuck rollout holds a waiting key": `minio minio
     staging add slot=a app; staging up-once; staging start-pods of=a kind=plain stalls; staging set-rotation of=a in-use=keep
     staging change-mode slot=a mode=ro; staging up-once; staging rename slot=a alias; staging change-trigger of=a
@@ -792,6 +795,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the delete of a moved bucket whose name is the same in both stores, while the old store is down": [
+    "OwnershipUnclear",
+  ],
   "the revert of a rename while a stuck rollout holds a waiting key": ["OldKeyHeld"],
   "the revert of a claim's rename and new bucket name": ["ForeignObject"],
   "the return from a late alias to a claim that had moved into a parent": ["DataProtected"],
