@@ -193,6 +193,16 @@ export const knownLimits = {
     },
   },
 
+  /** The access was deleted first, so no later call is left in which to wait for the restart. The run must warn of that. */
+  restartIsUnchecked: {
+    page: "docs/rotation-reference.md#how-workloads-restart",
+    sequence: `minio minio
+      staging add-claim slot=a access=rw; staging up-once; staging start-pods of=a kind=recreate; staging up-replace slot=a`,
+    explains: ({ result: { output } }: Run, workload: string) =>
+      output.includes("[AccessInterrupted]") &&
+      new RegExp(`\\[RestartUnchecked\\] .*/${workload}\\b.* does not wait for this restart`).test(output),
+  },
+
   /** After a failed replacement, the next one can delete the access first. The run warns of that. */
   gapAfterFailedReplacement: {
     page: "docs/rotation-reference.md#other-edits-that-replace-a-key",

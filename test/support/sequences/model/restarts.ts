@@ -1,4 +1,5 @@
 // The result of `restartWorkloads`, restated from what a user can observe.
+import { knownLimits } from "./known-faults";
 import { accessAt } from "./program";
 import { isFullUpdate, type Run } from "./world";
 
@@ -12,7 +13,8 @@ export const restartInvariants: Readonly<Record<string, (run: Run) => Iterable<s
         .map(({ login }) => login);
       const key = [...keys.ended, ...keys.kept].find(({ login }) => held.includes(login));
       const waits = key && accessAt(stack.program, key.place)?.rotation?.waitSeconds !== 0;
-      if (!isAvailable && waits && !key.accessRemoved) yield `${name} is down`;
+      if (isAvailable || !waits || key.accessRemoved) continue;
+      if (!knownLimits.restartIsUnchecked.explains(run, name)) yield `${name} is down`;
     }
   },
 };
