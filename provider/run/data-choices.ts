@@ -73,11 +73,16 @@ export class DataChoices {
 }
 
 /** @param why Completes "because". It has no full stop. */
-export function notResumable({ urn, id }: ResumeEntry, why: string, cause?: unknown): CosiError {
+export function notResumable(
+  { urn, id }: ResumeEntry,
+  why: string,
+  { cause, advice = "" }: { cause?: unknown; advice?: string } = {},
+): CosiError {
   return new CosiError(
     "DataNotResumable",
     [
       `${describeUrn(urn)} cannot return to ${id}, which cosi:resumeData names, because ${why}.`,
+      advice,
       toRemoveEntry(urn),
     ],
     { cause },

@@ -63,5 +63,11 @@ export function rejectedResumption(
   error: DriverCallError,
 ): CosiError | undefined {
   const entry = ctx.choices.resuming(driver.seed, name)?.entry;
-  return entry && notResumable(entry, `the driver reports that ${causeOf(error.details)}`, error);
+  // A driver that the user runs can be older than this package. It then ignores the request, and reports only a taken name.
+  const advice =
+    (driver.s3 ?? driver.postgres ?? driver.command) === undefined
+      ? "If the driver is older than 0.13.0, it cannot resume data, so upgrade it and keep the entry."
+      : "";
+  const why = `the driver reports that ${causeOf(error.details)}`;
+  return entry && notResumable(entry, why, { cause: error, advice });
 }

@@ -1,4 +1,10 @@
 import assert from "node:assert/strict";
+import { status } from "@grpc/grpc-js";
+import { contractTerms } from "../../../../provider/contracts/registry";
+import { DriverCallError } from "../../../../provider/driver/call/driver-call-error";
+import type { DriverReference } from "../../../../provider/driver/reference";
+import { rejectedResumption } from "../../../../provider/resources/bucket/creating/resumption";
+import type { CheckedInputs } from "../../../../provider/resources/bucket/state";
 import { dataChoice } from "../../../../provider/util/resume-data";
 import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { Lifecycle } from "../../../support/lifecycle";
@@ -32,5 +38,34 @@ describe("cosi:resumeData with a vendor's driver [DATA-020]", () => {
       await closeConnections();
       driver.stop();
     }
+  });
+});
+
+describe("a driver that rejects the create for an entry of cosi:resumeData [DATA-020]", () => {
+  function messageFor(changes: Partial<DriverReference>): string {
+    const driver = driverReference("unix:///run/cosi/cosi.sock", changes);
+    const urn = "urn:pulumi:staging::shop::cosi:index:Bucket::photos";
+    beginRun();
+    ctx.choices.resume(driver.seed, "old", { urns: [urn], entry: { urn, id: "old" } });
+    const error = new DriverCallError({
+      rpc: "DriverCreateBucket",
+      code: status.ALREADY_EXISTS,
+      terms: contractTerms(driver),
+      reason: "the bucket already exists",
+      subject: "bucket old",
+      driver: driver.driverName,
+      attempts: 1,
+      seconds: 0,
+      outcomeUnknown: false,
+    });
+    return rejectedResumption(ctx, { driver, name: "old" } as CheckedInputs, error)?.message ?? "";
+  }
+
+  it("advises an upgrade before the entry's removal, if the user runs the driver", () => {
+    assert.match(messageFor({}), /already exists\. If the driver is older .* upgrade it .*config rm/);
+  });
+
+  it("advises no upgrade if the package starts the driver", () => {
+    assert.match(messageFor({ command: ["cosi-driver-s3"] }), /already exists\. To remove the entry/);
   });
 });
