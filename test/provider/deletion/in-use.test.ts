@@ -3,6 +3,7 @@ import type { DeletionFacts } from "../../../provider/deletion/decision";
 import { isUsedByAnotherResource } from "../../../provider/deletion/in-use";
 import { RunContext } from "../../../provider/run/context";
 import { identifyAccess, identifyBucket } from "../../../provider/run/resource-id";
+import { stepsOf } from "../../../provider/util/errors";
 import { driverReference } from "../../support/settings";
 
 const variable = "PULUMI_COSI_DISTINCT_IDS";
@@ -18,6 +19,8 @@ const kinds = [
     ids: [["sent"], ["id"]],
     verb: "deleted",
     remedy: /deleteBeforeReplace/,
+    firstAdvice: "If a store did not respond, repeat the command",
+    actions: [{ do: "checkStore" }],
   },
   {
     kind: "access",
@@ -30,10 +33,12 @@ const kinds = [
     ],
     verb: "revoked",
     remedy: /rotation\.trigger/,
+    firstAdvice: "If the driver at",
+    actions: [],
   },
 ] as const;
 
-for (const { kind, index, identify, ids, verb, remedy } of kinds) {
+for (const { kind, index, identify, ids, verb, remedy, firstAdvice, actions } of kinds) {
   describe(`whether another resource uses a deleted ${kind} [DATA-003]`, () => {
     const object = { driver, ids };
     const other = identify({ driver, logicalName: "new" }).id;
@@ -97,6 +102,21 @@ for (const { kind, index, identify, ids, verb, remedy } of kinds) {
       assert.throws(() => isUsed(), error);
       process.env[variable] = "another,id";
       assert.equal(isUsed(), false);
+    });
+
+    it("advises a repeat only where a driver can compare the two stores", () => {
+      ctx[index].recordCreated({ ids, driver: secondDriver }, other);
+      assert.throws(
+        () => isUsed(),
+        (error: Error) => {
+          assert.match(error.message, new RegExp(`two\\.example:9000\\. ${firstAdvice}`));
+          assert.deepEqual(
+            stepsOf(error).flatMap((step) => step.actions),
+            actions,
+          );
+          return true;
+        },
+      );
     });
 
     it("is unclear if it has no id yet and another request for its name has failed", () => {
