@@ -67,6 +67,11 @@ export class ApiProxy {
     return proxy;
   }
 
+  /** The proxy's URL, which a stack records as the address of its API server. */
+  get address(): string {
+    return `https://127.0.0.1:${(this.server.address() as AddressInfo).port}`;
+  }
+
   async stop(): Promise<void> {
     this.server.closeAllConnections();
     this.server.close();

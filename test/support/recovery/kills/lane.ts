@@ -109,6 +109,7 @@ export class Lane {
   dump(): Promise<Dump> {
     const own = {
       namespace: this.#where.namespace,
+      cluster: this.api.address,
       driver: this.rpc.endpoint,
       store: this.backend.address,
     };
