@@ -105,7 +105,7 @@ describe("the platform's later tasks in docs/teams.md, with stand-ins for COSI's
     await assert.rejects(s3.getBucketLifecycleConfiguration({ Bucket: logs.bucket }), { name: "NotFound" });
   });
 
-  it("does not keep the sidecar from deleting a listed bucket, and keeps the data and settings of a removed entry", async () => {
+  it("does not keep the sidecar from deleting a listed bucket, and keeps the data and quota of a removed entry, but not its website", async () => {
     const scratch = await env.claim("mail", "scratch", "standard");
     const settings = { quota: { maxSize: "1Mi" }, website: { indexDocument: "index.html" } };
     setList({ [logs.bucket]: settings, [scratch.bucket]: settings });
@@ -119,9 +119,11 @@ describe("the platform's later tasks in docs/teams.md, with stand-ins for COSI's
     assertCode(await platform.fail(["up", "--yes", "--skip-preview"], tokens), "BucketMissing", "remove it");
 
     setList({});
-    assert.match((await env.command(platform, "review")).text, /website/);
-    assert.match(await up(), /warning.*website/);
-    assert.equal(await quota(), 2 ** 20);
+    const keepsOnlyQuota = new RegExp(`${logs.bucket}.* keeps settings\\.quota\\.maxSize\\. `);
+    assert.match((await env.command(platform, "review")).text, keepsOnlyQuota);
+    assert.equal(fieldAt(await infoOf(logs.bucket), "websiteAccess"), true);
+    assert.match(await up(), keepsOnlyQuota);
+    assert.deepEqual([await quota(), fieldAt(await infoOf(logs.bucket), "websiteAccess")], [2 ** 20, false]);
     await assertWorks(logs);
     await deleteClaim("logs");
     await assert.rejects(infoOf(logs.bucket), /404/);
