@@ -152,7 +152,7 @@ export const applications: readonly Application[] = [
     ),
     write: lines(`pulumi stack init "$STACK"`, "pulumi refresh --yes"),
     read: "pulumi stack ls",
-    note: "Set `PULUMI_CONFIG_PASSPHRASE` from a Secret of your own. To contact only the store, also set `PULUMI_SKIP_UPDATE_CHECK` and `PULUMI_HIDE_NOTIFICATIONS` to `true`.",
+    note: "Set `PULUMI_CONFIG_PASSPHRASE` from a Secret of your own. To contact only the store, install the project's language host and plugins in the image, and set `PULUMI_SKIP_UPDATE_CHECK` and `PULUMI_HIDE_NOTIFICATIONS` to `true`.",
   },
   {
     name: "pyarrow",

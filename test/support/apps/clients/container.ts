@@ -22,6 +22,11 @@ export async function providePrograms({ client }: Application): Promise<Programs
   }
   const { path } = await provideTool(client.tool);
   const python = [(await provideTool("python3")).path];
+  if (client.tool === "pulumi") {
+    // Otherwise the CLI downloads the language host of the test's YAML project.
+    const host = await provideTool("pulumi-language-yaml");
+    return { pulumi: [path], "pulumi-language-yaml": [host.path] };
+  }
   if (client.tool !== "duckdb") return { [client.tool]: [path], python };
   // conda-forge's build of the S3 extension is not signed.
   const extensions = join(dirname(path), "..", "duckdb", "extensions");
