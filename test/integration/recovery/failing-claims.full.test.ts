@@ -192,14 +192,17 @@ describe("claims and accesses whose calls fail, on a real API server", function 
       );
       assert.equal(
         countMatches(
-          /^\s+\* \[DriverCallFailed\] .*reply lost.*\n *DriverCreateBucket: UNKNOWN \(3 attempts in /,
+          /^ {4}error: \[DriverCallFailed\] .*reply lost.*\n *DriverCreateBucket: UNKNOWN \(3 attempts in /,
         ),
         3,
       );
-      assert.equal(countMatches(/^\s+\* \[InvalidCreateResponse\] .* no bucket_id .*DriverCreateBucket/), 1);
+      assert.equal(
+        countMatches(/^ {4}error: \[InvalidCreateResponse\] .* no bucket_id .*DriverCreateBucket/),
+        1,
+      );
       assert.equal(
         countMatches(
-          /^\s+\* \[UnusableCredentials\] .* without account_id .*DriverGrantBucketAccess.*may exist/,
+          /^ {4}error: \[UnusableCredentials\] .* without account_id .*DriverGrantBucketAccess.*may exist/,
         ),
         1,
       );
