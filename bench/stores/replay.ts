@@ -62,8 +62,10 @@ export function replayer(
       const url = new URL(adapt(request.url), ownPort ?? store.endpoint);
       const response = await send(request, url, adapt(request.body));
       const text = await response.text();
-      const operation = request.action ?? `${request.method} ${url.pathname}`;
-      const isAbsent = response.status === 404 && /^(get|head|list)/i.test(operation);
+      const operation = request.action ?? `${request.method} ${url.pathname}${url.search}`;
+      // The driver also reads the lifecycle rules of a store that implements none.
+      const isUnsupported = response.status === 501 && url.searchParams.has("lifecycle");
+      const isAbsent = (response.status === 404 || isUnsupported) && /^(get|head|list)/i.test(operation);
       // SeaweedFS 4.18 and MinIO reject the driver's first policy; a simpler one follows in the recording.
       if (!response.ok && !isAbsent && !/not a valid action|unsupported admin action/.test(text)) {
         throw new Error(`Replaying ${operation} failed with status ${response.status}: ${text}`);
