@@ -107,7 +107,8 @@ for (const name of STORE_NAMES) {
 
     it("writes nothing in a repeat, and leaves nothing after a revoke and a delete [OS2-007] [OS2-045]", async () => {
       const before = await inventory(admin);
-      const parameters = { emptyOnDelete: "true", ...(name !== "seaweedfs-4.18" && { maxSize: "1Gi" }) };
+      const hasQuotas = name !== "seaweedfs-4.18" && name !== "versitygw";
+      const parameters = { emptyOnDelete: "true", ...(hasQuotas && { maxSize: "1Gi" }) };
       await sidecar.provision("bc-photos", parameters);
       const key = await grant("bc-photos", "ba-photos");
       assert.notDeepEqual(writes, []);
