@@ -64,7 +64,7 @@ export function replayer(
       const text = await response.text();
       const operation = request.action ?? `${request.method} ${url.pathname}${url.search}`;
       // The driver also reads the lifecycle rules of a store that implements none.
-      const isUnsupported = response.status === 501 && url.searchParams.has("lifecycle");
+      const isUnsupported = url.searchParams.has("lifecycle") && text.includes("<Code>NotImplemented</Code>");
       const isAbsent = (response.status === 404 || isUnsupported) && /^(get|head|list)/i.test(operation);
       // SeaweedFS 4.18 and MinIO reject the driver's first policy; a simpler one follows in the recording.
       if (!response.ok && !isAbsent && !/not a valid action|unsupported admin action/.test(text)) {
