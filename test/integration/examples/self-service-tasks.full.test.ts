@@ -122,7 +122,7 @@ describe("the platform's later tasks in docs/teams.md, with stand-ins for COSI's
     const keepsOnlyQuota = new RegExp(`${logs.bucket}.* keeps settings\\.quota\\.maxSize\\. `);
     assert.match((await env.command(platform, "review")).text, keepsOnlyQuota);
     assert.equal(fieldAt(await infoOf(logs.bucket), "websiteAccess"), true);
-    assert.match(await up(), keepsOnlyQuota);
+    assert.match(await up(), new RegExp(`warning.*${keepsOnlyQuota.source}`));
     assert.deepEqual([await quota(), fieldAt(await infoOf(logs.bucket), "websiteAccess")], [2 ** 20, false]);
     await assertWorks(logs);
     await deleteClaim("logs");
