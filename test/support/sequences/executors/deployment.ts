@@ -56,7 +56,9 @@ export class Deployment {
   constructor(
     state: readonly Entry[],
     private readonly providerOf: ProviderOf,
-    private readonly options: Pick<Invocation, "targets" | "replace"> & { readonly isPreview: boolean },
+    private readonly options: Pick<Invocation, "targets" | "replace" | "onStep"> & {
+      readonly isPreview: boolean;
+    },
   ) {
     this.#olds = [...state];
     this.#storedLinks = new Map(state.map((entry) => [entry, linksOf(entry)]));
@@ -70,6 +72,7 @@ export class Deployment {
   async refresh(): Promise<void> {
     for (const old of this.#olds.filter((entry) => entry.isCustom && !entry.isPendingReplacement)) {
       const provider = this.providerOf(old.outputs);
+      this.options.onStep?.(old.urn);
       const read = await provider.read(old.id, old.outputs);
       this.call = { entry: old, step: "refresh" };
       if (read !== undefined) await provider.diff(read.outputs, old.inputs, old.id);
@@ -114,6 +117,7 @@ export class Deployment {
       else if (registration.readId === undefined) steps.push(await plan(registration));
       else {
         const { readId, goal, respond } = registration;
+        this.options.onStep?.(goal.urn);
         respond(readId, (await this.providerOf(goal.inputs).read(readId, goal.inputs))?.outputs ?? {});
       }
     }
@@ -170,7 +174,8 @@ export class Deployment {
     if (skipped !== undefined) throw new Error(`${urn} depends on ${skipped}, which is not targeted.`);
 
     const provider = this.providerOf(goal.inputs);
-    const { replace, isPreview } = this.options;
+    const { replace, isPreview, onStep } = this.options;
+    onStep?.(urn);
     const isForced = replace !== undefined && urn.endsWith(replace);
     const check = async (olds: Properties): Promise<Properties> => {
       const { inputs, failures } = await provider.check(olds, withIgnored(goal, olds));
@@ -186,6 +191,7 @@ export class Deployment {
         const op = id !== "" ? "update" : old === undefined ? "create" : "replace";
         return save({ ...goal, inputs, ...written }, op);
       };
+      onStep?.(urn);
       try {
         await finish(isPreview ? { id, outputs: inputs } : await call());
       } catch (error) {
@@ -267,6 +273,7 @@ export class Deployment {
     const { isCustom, isPendingReplacement, retainOnDelete, id, outputs } = entry;
     if (!isCustom || isPendingReplacement || retainOnDelete || this.options.isPreview) return;
     this.call = { entry, step, forcedBy: this.#forced.get(entry) };
+    this.options.onStep?.(entry.urn);
     await this.providerOf(outputs).delete(outputs, id);
   }
 

@@ -42,6 +42,10 @@ export interface Invocation {
   readonly asksStatus?: boolean;
   /** Receives the preview as JSON. Only the simulated engine calls it. */
   readonly onPreview?: (json: string) => void;
+  /** Receives the URN of each resource before its provider is called. Only the simulated engine calls it. */
+  readonly onStep?: (urn: string) => void;
+  /** The kubeconfig of the fake Kubernetes plugin, so that its requests can bypass a fault proxy. @default the shell's */
+  readonly pluginKubeconfig?: string | undefined;
   /** Ends after the preview. Only the simulated engine can. */
   readonly previewOnly?: boolean;
   /** For `destroy`. */

@@ -12,14 +12,11 @@ import type { ProviderOf } from "./deployment";
  * by name, and fails if a finalizer remains. It sends merge patches instead of server-side applies, and a refresh
  * notices only that an object is gone. So is, for both, an object whose version is not served. An explicit provider only returns its settings: objects go to the shell's cluster.
  */
-export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
+export function fakeKubernetes(clusters: ClusterPool, kubeconfig?: string): ReturnType<ProviderOf> {
+  const connect = () => clusters.connect(kubeconfig === undefined ? {} : { kubeconfig });
   async function apply(inputs: Properties, former: unknown): Promise<Properties> {
     if (isProvider(inputs)) return wire({ ...inputs, __inputs: inputs });
-    const [client, kind, object] = [
-      await clusters.connect({}),
-      kindOf(inputs),
-      wire(inputs) as KubernetesObject,
-    ];
+    const [client, kind, object] = [await connect(), kindOf(inputs), wire(inputs) as KubernetesObject];
     const live = (await client.get(kind, object.metadata))
       ? await client.patch(kind, object.metadata, withRemovals(former, object))
       : await client.create(kind, object);
@@ -47,7 +44,7 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
     async read(id, olds) {
       if (isProvider(olds)) return { id, inputs: {}, outputs: olds };
       const live = await (
-        await clusters.connect({})
+        await connect()
       )
         .get(kindOf(olds), (olds as KubernetesObject).metadata)
         .catch(unlessUnserved);
@@ -55,7 +52,7 @@ export function fakeKubernetes(clusters: ClusterPool): ReturnType<ProviderOf> {
     },
     async delete(outputs, id = "") {
       if (isProvider(outputs)) return;
-      const client = await clusters.connect({}).catch((error: unknown) => {
+      const client = await connect().catch((error: unknown) => {
         if (process.env["PULUMI_K8S_DELETE_UNREACHABLE"] === "true") return undefined;
         throw new Error("The cluster is unreachable. Set PULUMI_K8S_DELETE_UNREACHABLE=true.", {
           cause: error,

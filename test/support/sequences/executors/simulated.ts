@@ -39,6 +39,15 @@ const storeVariables = [
   "PGPASSWORD",
 ];
 
+export interface SimulatedStack extends StackExecutor {
+  /** The state. During a run, it has the steps that have finished. */
+  entries: Entry[];
+}
+
+export interface SimulatedExecutor extends Executor {
+  createStack(name: string): Promise<SimulatedStack>;
+}
+
 /**
  * Runs the real program and providers in this process, under a fake engine. Driver processes outlive a run, as they do
  * in a Pod, because starting one takes longer than most runs.
@@ -49,7 +58,7 @@ const storeVariables = [
 export async function simulatedExecutor({
   sharesDrivers = true,
   initialState = [] as Entry[],
-} = {}): Promise<Executor> {
+} = {}): Promise<SimulatedExecutor> {
   const folder = await createRunFolder("sequences");
   /** By the store in the shell's variables, which a driver inherits. */
   const drivers = new Map<string, supervised.DriverProcesses>();
@@ -83,7 +92,7 @@ export async function simulatedExecutor({
   }
 
   async function deploy(
-    stack: { readonly name: string; state: Entry[] },
+    stack: { readonly name: string; state: Entry[]; updating?: Deployment | undefined },
     invocation: Invocation,
     isPreview: boolean,
     log: (line: string) => void,
@@ -95,12 +104,13 @@ export async function simulatedExecutor({
     });
     const deployment = new Deployment(
       stack.state.map((entry) => ({ ...entry })),
-      providers(ctx),
+      providers(ctx, invocation),
       {
         ...invocation,
         isPreview,
       },
     );
+    if (!isPreview) stack.updating = deployment;
     const wrongSteps = checkSteps(ctx.steps, () => deployment.call);
     // As without checkpoints, an export has none of this run's steps.
     const exported =
@@ -146,15 +156,22 @@ export async function simulatedExecutor({
       return "failed";
     } finally {
       if (!isPreview) stack.state = deployment.state;
+      stack.updating = undefined;
       await ctx.connections.close();
       restoreListeners();
       assert.deepEqual(wrongSteps, []);
     }
   }
 
-  function createStack(name: string): Promise<StackExecutor> {
-    const stack = { name, state: initialState };
+  function createStack(name: string): Promise<SimulatedStack> {
+    const stack: Parameters<typeof deploy>[0] = { name, state: initialState };
     return Promise.resolve({
+      get entries() {
+        return (stack.updating?.state ?? stack.state).map((entry) => ({ ...entry }));
+      },
+      set entries(entries) {
+        stack.state = entries;
+      },
       run: (invocation) =>
         untilKillPoint(folder.path, invocation.killAfter, (variables, killed) =>
           withEnvironment({ ...invocation.variables, ...faultVariables(invocation), ...variables }, () =>
@@ -228,9 +245,9 @@ async function collectingOutput(
 }
 
 /** Loads providers from their stored path, and calls them as Pulumi's host does. */
-function providers(ctx: context.RunContext): ProviderOf {
+function providers(ctx: context.RunContext, { pluginKubeconfig }: Invocation): ProviderOf {
   // It runs in another process, so it shares no cache with the dynamic providers.
-  const kubernetes = fakeKubernetes(new RunContext().clusters);
+  const kubernetes = fakeKubernetes(new RunContext().clusters, pluginKubeconfig);
   return ({ __provider }) => {
     if (typeof __provider !== "string") return kubernetes;
     const [, file = ""] = /require\("(.+)"\)/.exec(__provider) ?? [];
