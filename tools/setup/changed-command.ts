@@ -3,10 +3,12 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 
+import { quote } from "shlex";
+
 import { testFiles, tierOf } from "../../test/tiers";
 import { TestSelector, type Sources } from "./affected-tests";
 import { importGraph } from "./import-graph";
-import type { Outcome } from "./outcome";
+import { NOTHING_RAN, sumOf, type Outcome } from "./outcome";
 import { storesVariable } from "./required-tools";
 import { staticChecks } from "./static-checks";
 import { runPlan, scheduled } from "./test-command";
@@ -14,33 +16,35 @@ import { runPlan, scheduled } from "./test-command";
 /**
  * Runs the checks and the tests of `.ci/run` that the changes since a commit can affect, and says what it left out.
  *
- * @param args - The commit, `--list` to run nothing, and `--verbose` to print every test.
+ * @param args - The commit, `--full` to include the affected files of `test:full`, `--list` to run nothing, and
+ * `--verbose` to print every test.
  */
 export async function runChanged(root: string, args: readonly string[]): Promise<Outcome> {
   const { values, positionals } = parseArgs({
     args: [...args],
-    options: { list: { type: "boolean" }, verbose: { type: "boolean", default: false } },
+    options: {
+      full: { type: "boolean", default: false },
+      list: { type: "boolean" },
+      verbose: { type: "boolean", default: false },
+    },
     allowPositionals: true,
   });
-  if (positionals.length > 1) throw new Error("Usage: npm run test:changed -- [COMMIT] [--list] [--verbose]");
+  if (positionals.length > 1)
+    throw new Error("Usage: npm run test:changed -- [COMMIT] [--full] [--list] [--verbose]");
   const [since = "@{upstream}"] = positionals;
   const changed = changedFiles(root, since);
   const sources = await readSources(root);
   // Whatever imported a deleted module has changed too, or fails the type check.
   const present = changed.filter((file) => !file.endsWith(".ts") || existsSync(join(root, file)));
   const { tests, selectingAll, stores } = new TestSelector(sources).select(present);
-  const isRun = (file: string) => tierOf(file) !== "test:full" || changed.includes(file);
-  const files = tests.filter(isRun);
+  const { files, slow } = splitBySpeed(tests, changed, values.full);
   const allChecks = await staticChecks(root);
   const checks = allChecks.filter(({ inputs }) => changed.some((file) => inputs.test(file)));
   if (stores !== undefined) process.env[storesVariable] ??= stores.join(",");
 
-  const list = (items: readonly string[]) => items.map((item) => `\n  ${item}`).join("");
   const unaffected = sources.tests.filter((file) => tierOf(file) !== "test:full" && !tests.includes(file));
-  const slow = tests.filter((file) => !isRun(file));
   const leftOut = `Left out:${list([
     `${unaffected.length} files of .ci/run that the changes do not reach`,
-    `${slow.length} affected files of test:full${values.list ? list(slow.map((file) => `  ${file}`)) : " (--list names them)"}`,
     ...(stores === undefined ? [] : [`the store suite on stores other than ${process.env[storesVariable]}`]),
     ...allChecks.filter((check) => !checks.includes(check)).map(({ title }) => title),
   ])}`;
@@ -54,8 +58,27 @@ export async function runChanged(root: string, args: readonly string[]): Promise
     verbose: values.verbose,
   });
   console.log(leftOut);
-  return outcome;
+  return sumOf([outcome, { ...NOTHING_RAN, notes: slowFilesNote(slow, since) }]);
 }
+
+/** Separates the affected files that run from the slow ones that do not. A slow file that has changed always runs. */
+export function splitBySpeed(affected: readonly string[], changed: readonly string[], includesSlow: boolean) {
+  const { files = [], slow = [] } = Object.groupBy(affected, (file) =>
+    includesSlow || tierOf(file) !== "test:full" || changed.includes(file) ? "files" : "slow",
+  );
+  return { files, slow };
+}
+
+/** The lines before the total, so that a run without failures does not look complete. */
+export function slowFilesNote(slow: readonly string[], since: string): string[] {
+  if (slow.length === 0) return [];
+  return [
+    `The changes can also affect these files of test:full, which did NOT run:${list(slow)}`,
+    `To run all ${slow.length}: npm run test:changed -- ${quote(since)} --full`,
+  ];
+}
+
+const list = (items: readonly string[]) => items.map((item) => `\n  ${item}`).join("");
 
 /** The files that differ from the common ancestor with a commit, including uncommitted and untracked ones. */
 export function changedFiles(root: string, since: string): string[] {
