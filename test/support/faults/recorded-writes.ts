@@ -2,7 +2,7 @@ import * as fs from "node:fs";
 import * as path from "node:path";
 import { isRecord } from "../../../provider/util/values";
 import type { ApiPoint } from "./api-proxy";
-import type { SmallStack } from "./small-stack";
+import type { ProgramStack } from "../program-stack";
 
 /** `update` is an `up` with an edited program. */
 export type Command = "up" | "update" | "destroy";
@@ -46,7 +46,11 @@ export function writesOf(scenario: string, command: Command): Write[] {
 }
 
 /** A run that resumes can change more fields with the same write. */
-export function isWrite({ what, stopsAt }: Write, point: ApiPoint, stack: SmallStack): boolean {
+export function isWrite(
+  { what, stopsAt }: Write,
+  point: ApiPoint,
+  stack: Pick<ProgramStack, "running">,
+): boolean {
   const words = describeWrite(point).split(" ");
   return stack.running === stopsAt && what.split(" ").every((word) => words.includes(word));
 }

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import * as fs from "node:fs";
-import { World202002 } from "../../../support/models/cosi-2020-02/world";
-import { World202007 } from "../../../support/models/cosi-2020-07/world";
-import { RequestWorld } from "../../../support/models/deployment/world";
+import { Fixture202002 } from "../../../support/models/cosi-2020-02/fixture";
+import { Fixture202007 } from "../../../support/models/cosi-2020-07/fixture";
+import { DeploymentFixture } from "../../../support/models/deployment/fixture";
 import type { ApiPoint, ApiProxy, AtApiPoint, Rejection } from "../../../support/faults/api-proxy";
-import { ClaimWorld } from "../../../support/models/objectstorage/world";
+import { ObjectStorageFixture } from "../../../support/models/objectstorage/fixture";
 import {
   describeWrite,
   isWrite,
@@ -16,12 +16,12 @@ import {
 } from "../../../support/faults/recorded-writes";
 import { RequestDeadlines } from "../../../support/faults/request-deadlines";
 import { includesFrozenModels, sampleOf } from "../../../support/faults/sample";
-import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type ProgramStack } from "../../../support/program-stack";
 import { conflict, forbidden } from "../../../support/faults/write-faults";
-import { ClaimWorld as ObjectBucketWorld } from "../../../support/models/objectbucket/world";
+import { ObjectBucketFixture } from "../../../support/models/objectbucket/fixture";
 
 interface Deployed {
-  readonly stack: SmallStack;
+  readonly stack: ProgramStack;
 }
 
 /** What the suite needs of an API model's fixture. */
@@ -54,16 +54,16 @@ interface Model<Case, StackFixture extends Deployed> {
   readonly ids?: { readonly order?: string; readonly rejected?: string; readonly destroyed?: string };
 }
 
-suite({ name: "objectstorage", start: () => ClaimWorld.start(), cases: ["greenfield"] });
+suite({ name: "objectstorage", start: () => ObjectStorageFixture.start(), cases: ["greenfield"] });
 suite({
   name: "deployment",
-  start: () => RequestWorld.start(),
+  start: () => DeploymentFixture.start(),
   cases: ["greenfield", "static"] as const,
   ids: { order: " [DEP-093]" },
 });
 suite({
   name: "objectbucket",
-  start: () => ObjectBucketWorld.start(),
+  start: () => ObjectBucketFixture.start(),
   cases: ["greenfield", "brownfield", "bucket with account"] as const,
   hasUpdate: true,
   untracked: /^POST objectbucketclaims|create-sent|account=/,
@@ -71,7 +71,7 @@ suite({
 });
 suite({
   name: "cosi-2020-07",
-  start: () => World202007.start(),
+  start: () => Fixture202007.start(),
   cases: ["greenfield"],
   untracked: /create-sent/,
   omitted: { stopsAt: "request", what: "PATCH buckets/status phase=Creating message" },
@@ -79,7 +79,7 @@ suite({
 });
 suite({
   name: "cosi-2020-02",
-  start: () => World202002.start(),
+  start: () => Fixture202002.start(),
   cases: ["greenfield", "brownfield"] as const,
   untracked: /create-sent/,
   ids: { rejected: " [K02-010]", destroyed: " [K02-117]" },
