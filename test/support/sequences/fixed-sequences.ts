@@ -258,6 +258,13 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging up-once; staging start-pods of=a kind=plain stalls; staging set-rotation of=a in-use=keep
     staging change-mode slot=a mode=ro; staging up-once; staging rename slot=a alias; staging change-trigger of=a
     staging up-failing-rollout`,
+  "the retry of an intended move whose workload has failed": `minio minio
+    staging add slot=b unprotected app delete=emptying; staging up; staging change-parameter slot=b parameter=unversioned
+    staging toggle-policy slot=b; staging up-failing-step at=1 of=workload then=retry`,
+  "the rerun after a rotation has failed once, which deletes a replaced bucket": `minio minio
+    staging declare-drivers; staging add slot=a app; staging add slot=b unprotected delete=emptying; staging up-once
+    staging start-pods of=a kind=plain stalls; staging wait hours=25; staging up-without-store store=first
+    staging change-driver slot=b to=other; staging change-trigger of=a; staging import-state age=1`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

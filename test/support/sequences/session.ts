@@ -197,7 +197,7 @@ export class Session {
     const isRepeated = then === "retry" || command.wrongShell === true || (status === "killed" && mayRepeat);
     if (status !== "succeeded" && isRepeated) {
       const rejected = mayRepeat && !hasFault ? { ...run.result, after: run.after } : undefined;
-      const first = goBack ? await this.#runWithoutFault(repeated, goBack) : rejected;
+      const first = goBack ? await this.#runWithoutFault(repeated, run.command, goBack) : rejected;
       const retries = first && { ...first, before: start.before };
       run = await this.#runOnce(repeated, { retries });
       failed.push(run);
@@ -538,11 +538,17 @@ export class Session {
     };
   }
 
-  /** Finds out what the last run would have done without its fault, then returns to the present. */
-  async #runWithoutFault(command: Command, goBack: () => Promise<void>) {
+  /**
+   * Finds out what the last run would have done without its fault, then returns to the present.
+   *
+   * @param failed That run's command. The moves that it has performed are no longer among the intended ones.
+   */
+  async #runWithoutFault(command: Command, failed: Command, goBack: () => Promise<void>) {
+    const configured = this.#configured(command);
+    const leaveData = { ...failed.leaveData, ...configured.leaveData };
     const goForward = this.#snapshot();
     await goBack();
-    const result = await this.executor.run(this.#invocation(this.#configured(command), {}));
+    const result = await this.executor.run(this.#invocation({ ...configured, leaveData }, {}));
     const after = await this.checker.read();
     await goForward?.();
     return { ...result, after };

@@ -50,8 +50,9 @@ export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<
   *"a retry does no more than the first attempt would have done"(run) {
     const { retries: first, before, after } = run;
     if (first === undefined) return;
-    // Pods that stopped the first attempt can leave before the retry, which then reaches the deletes.
-    const wasHeldUp = first.status === "failed" && first.output.includes("[OldKeyHeld]");
+    // The retry reaches the program's deletes if Pods have stopped the first attempt: they can leave in between, and an
+    // update fails only once for a key that it has revoked.
+    const wasHeldUp = first.status === "failed" && /\[OldKey(Held|InUse)\]/.test(first.output);
     for (const address of wasHeldUp ? [] : first.before.buckets.keys()) {
       if (wasLost(address, run) && !wasLost(address, first)) yield `${address} lost its objects`;
     }
