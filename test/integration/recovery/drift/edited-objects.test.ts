@@ -14,7 +14,6 @@ import {
   finalizers,
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { isRecord } from "../../../../provider/util/values";
-import { diagnostics } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
 import { Workflow } from "../../../support/models/objectstorage/workflow";
 
@@ -43,6 +42,12 @@ describe("manual changes to objects, on a real API server without a controller",
   let workflow: Workflow;
   let stack: Stack;
   const buckets: Record<string, string> = {};
+  let original: Record<"edited" | "deleted", Record<string, unknown>>;
+  let sameUids: (string | undefined)[];
+  let deletedSecret: KubernetesObject | undefined;
+  /** The outputs of the refresh and the update that follow the changes. */
+  let refreshed: string;
+  let up: string;
 
   const referenceTo = (kind: KubernetesKind, name: string): ObjectReference =>
     kind === bucketKind || kind === bucketClassKind || kind === bucketAccessClassKind
@@ -71,6 +76,33 @@ describe("manual changes to objects, on a real API server without a controller",
   const uids = (claim: string): Promise<(string | undefined)[]> =>
     Promise.all(objectsOf(claim).map(async ([kind, name]) => (await get(kind, name))?.metadata.uid));
 
+  async function edit(): Promise<void> {
+    const { client } = workflow.cluster;
+    const [claim, bucket, access, secret, bucketClass, accessClass] = objectsOf("edited").map(
+      ([kind, name]) => ({ kind, reference: referenceTo(kind, name) }),
+    ) as [Target, Target, Target, Target, Target, Target];
+    const patch = ({ kind, reference }: Target, change: object): Promise<unknown> =>
+      client.patch(kind, reference, change);
+    const patchStatus = ({ kind, reference }: Target, status: Record<string, unknown>): Promise<unknown> =>
+      client.patchStatus(kind, reference, status);
+
+    await patch(claim, { spec: { protocols: ["GCP"] }, metadata: { finalizers: null } });
+    await patchStatus(claim, { bucketReady: false, bucketName: "elsewhere" });
+    await patch(bucket, { spec: { parameters: { color: "red" } }, metadata: { finalizers: null } });
+    await patchStatus(bucket, { bucketReady: false, bucketID: "elsewhere" });
+    await patch(access, {
+      spec: { credentialsSecretName: "elsewhere-creds" },
+      metadata: { finalizers: null },
+    });
+    await patchStatus(access, { accessGranted: false, accountID: "somebody" });
+    await patch(secret, {
+      data: { BucketInfo: "e30=", more: "bW9yZQ==" },
+      metadata: { finalizers: null, labels: { app: "other" } },
+    });
+    await patch(bucketClass, { deletionPolicy: "Retain", parameters: { color: "red" } });
+    await patch(accessClass, { authenticationType: "IAM" });
+  }
+
   before(async () => {
     workflow = await Workflow.start();
     const { driver, namespace } = workflow;
@@ -80,46 +112,20 @@ describe("manual changes to objects, on a real API server without a controller",
       buckets[claim] = `bucket-${String((await get(bucketClaimKind, claim))?.metadata.uid)}`;
     }
     driver.forget();
+    original = { edited: await contents("edited"), deleted: await contents("deleted") };
+    sameUids = await uids("edited");
+    deletedSecret = await get(secretKind, "deleted-creds");
+
+    await edit();
+    for (const [kind, name] of objectsOf("deleted").slice(0, 4)) {
+      await workflow.cluster.client.delete(kind, referenceTo(kind, name));
+    }
+    refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview", "--diff"]);
+    up = await stack.succeed(["up", "--yes", "--skip-preview", "--diff"]);
   });
   after(() => workflow.stop());
 
   describe("edits of spec, status, finalizers and Secret", () => {
-    let original: Record<string, unknown>;
-    let sameUids: (string | undefined)[];
-    let refreshed: string;
-    let up: string;
-
-    before(async () => {
-      const { client } = workflow.cluster;
-      original = await contents("edited");
-      sameUids = await uids("edited");
-      const [claim, bucket, access, secret, bucketClass, accessClass] = objectsOf("edited").map(
-        ([kind, name]) => ({ kind, reference: referenceTo(kind, name) }),
-      ) as [Target, Target, Target, Target, Target, Target];
-      const patch = ({ kind, reference }: Target, change: object): Promise<unknown> =>
-        client.patch(kind, reference, change);
-      const patchStatus = ({ kind, reference }: Target, status: Record<string, unknown>): Promise<unknown> =>
-        client.patchStatus(kind, reference, status);
-
-      await patch(claim, { spec: { protocols: ["GCP"] }, metadata: { finalizers: null } });
-      await patchStatus(claim, { bucketReady: false, bucketName: "elsewhere" });
-      await patch(bucket, { spec: { parameters: { color: "red" } }, metadata: { finalizers: null } });
-      await patchStatus(bucket, { bucketReady: false, bucketID: "elsewhere" });
-      await patch(access, {
-        spec: { credentialsSecretName: "elsewhere-creds" },
-        metadata: { finalizers: null },
-      });
-      await patchStatus(access, { accessGranted: false, accountID: "somebody" });
-      await patch(secret, {
-        data: { BucketInfo: "e30=", more: "bW9yZQ==" },
-        metadata: { finalizers: null, labels: { app: "other" } },
-      });
-      await patch(bucketClass, { deletionPolicy: "Retain", parameters: { color: "red" } });
-      await patch(accessClass, { authenticationType: "IAM" });
-      refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview", "--diff"]);
-      up = await stack.succeed(["up", "--yes", "--skip-preview", "--diff"]);
-    });
-
     it("are shown by a refresh [OS1-079]", () => {
       for (const text of [
         /BucketClaim's finalizer cosi\.\S+\/bucketclaim-protection is missing/,
@@ -147,7 +153,9 @@ describe("manual changes to objects, on a real API server without a controller",
 
     it("are reverted by the next up without a call [OS1-079]", async () => {
       // The repair changes the Secret's data, so it records the time.
-      const expected = structuredClone(original) as { Secret: { metadata: { annotations: string[] } } };
+      const expected = structuredClone(original.edited) as {
+        Secret: { metadata: { annotations: string[] } };
+      };
       expected.Secret.metadata.annotations.push("pulumi-cosi/written-at");
       assert.deepEqual(await contents("edited"), expected);
       assert.deepEqual(workflow.driver.fake.paths(), []);
@@ -156,29 +164,18 @@ describe("manual changes to objects, on a real API server without a controller",
   });
 
   describe("kubectl-style deletions of the claim, Bucket, access and Secret", () => {
-    let original: Record<string, unknown>;
-    let refreshed: string;
-
-    before(async () => {
-      original = await contents("deleted");
-      for (const [kind, name] of objectsOf("deleted").slice(0, 4)) {
-        await workflow.cluster.client.delete(kind, referenceTo(kind, name));
-      }
-      refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
-    });
-
     it("are blocked by finalizers, and a refresh reports each object and how to proceed [OS1-038]", async () => {
       for (const [kind, name] of objectsOf("deleted").slice(0, 3)) {
         const path = kind === bucketKind ? name : `${workflow.namespace}/${name}`;
-        const lines = diagnostics(refreshed)
+        const lines = refreshed
           .split("\n")
-          .filter((line) => line.includes(`${kind.kind} ${path}: `));
+          .filter((line) => line.startsWith(`warning: ${kind.kind} ${path}: `));
         assert.equal(lines.length, 1, `${kind.kind}: ${refreshed}`);
         assert.match(lines[0] ?? "", /terminating since .*finalizers: .*`pulumi destroy( --stack \S+)?`/);
         assert.notEqual((await get(kind, name))?.metadata.deletionTimestamp, undefined);
       }
       assert.match(
-        diagnostics(refreshed),
+        refreshed,
         new RegExp(
           `Secret ${workflow.namespace}/deleted-creds: is being deleted; .pulumi up( --stack \\S+)?. writes it again with the same content`,
         ),
@@ -186,12 +183,10 @@ describe("manual changes to objects, on a real API server without a controller",
     });
 
     it("leave a Secret that the next up recreates with the same content, without a call [OS1-038]", async () => {
-      const deleted = await get(secretKind, "deleted-creds");
-      await stack.up();
       const secret = await get(secretKind, "deleted-creds");
-      assert.notEqual(secret?.metadata.uid, deleted?.metadata.uid);
+      assert.notEqual(secret?.metadata.uid, deletedSecret?.metadata.uid);
       assert.equal(secret?.metadata.deletionTimestamp, undefined);
-      assert.deepEqual(contentOf(secret), original["Secret"]);
+      assert.deepEqual(contentOf(secret), original.deleted["Secret"]);
       assert.deepEqual(secret?.metadata.finalizers, [finalizers.secret]);
       assert.deepEqual(workflow.driver.fake.paths(), []);
     });
