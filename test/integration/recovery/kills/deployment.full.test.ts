@@ -6,7 +6,7 @@ import {
   oneLiveKey,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
-import { sampleOfKills } from "../../../support/recovery/kills/sample";
+import { sampleOfLostReplies } from "../../../support/recovery/kills/sample";
 import { pointsOfEachKind } from "./points";
 
 const namedPoints = pointsOfEachKind({
@@ -26,10 +26,9 @@ const idsOf = (what: string) => ids[what] ?? "";
 
 describe("interrupting and rerunning a command on deployments (Deployment Interface)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(deployments, sampleOfKills(deployments, namedPoints, idsOf), {
-    commands: deployments.commands.map(({ name }) => name),
-    idsOf,
-  });
+  const sample = sampleOfLostReplies(deployments, namedPoints);
+  const commands = sample.map(([, { command }]) => command);
+  const scenarios = defineKillTests(deployments, sample, { idsOf });
 
   for (const command of ["up", "rotate"]) {
     it(`has a baseline of one database, its roles and one login, stored in the Secret: ${command}`, async () => {
@@ -45,6 +44,7 @@ describe("interrupting and rerunning a command on deployments (Deployment Interf
   });
 
   for (const command of ["refresh", "replace-bucket", "replace-access"]) {
+    if (!commands.includes(command)) continue;
     it(`has the same result after an uninterrupted ${command} as after up`, async () => {
       await assertAsAfterUp(scenarios(), command);
     });

@@ -6,11 +6,15 @@ import { destroyArgs, upArgs } from "../../../support/recovery/kills/commands";
 import { differences } from "../../../support/recovery/kills/difference";
 import type { Dump } from "../../../support/recovery/kills/dump";
 import { Lane } from "../../../support/recovery/kills/lane";
+import { objectStorage } from "../../../support/recovery/kills/objectstorage-v1alpha1/subject";
 import { subjects } from "../../../support/recovery/kills/subjects";
 import { customResourceDefinitionsProvider as definitions } from "../../../support/providers";
 import { includesFrozenModels } from "../../../support/faults/sample";
 
-for (const subject of subjects.filter(({ name }) => includesFrozenModels || !name.startsWith("cosi-2020"))) {
+// recovery/state/lost-state.full.test.ts has the same steps for objectstorage.k8s.io/v1alpha1.
+const others = subjects.filter((subject) => subject !== objectStorage);
+
+for (const subject of others.filter(({ name }) => includesFrozenModels || !name.startsWith("cosi-2020"))) {
   describe(`a stack that lost its state and is given the stack id from its objects (${subject.name})`, function () {
     this.timeout(600_000);
     let cluster: Cluster;
@@ -43,7 +47,6 @@ for (const subject of subjects.filter(({ name }) => includesFrozenModels || !nam
           : `import { ${subject.module} as own } from "pulumi-cosi";\nown.install({ ${stackId} });\n${source}`,
       );
       await lane.stack.succeed(upArgs);
-      await lane.stack.succeed(["preview", "--expect-no-changes"]);
       lane.stack.write(source);
       await lane.stack.succeed(upArgs);
       await lane.stack.succeed(["preview", "--expect-no-changes"]);

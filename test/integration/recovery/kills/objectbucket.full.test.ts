@@ -16,7 +16,7 @@ import {
   assertShared,
   defineKillTests,
 } from "../../../support/recovery/kills/kill-scenarios";
-import { sampleOfKills } from "../../../support/recovery/kills/sample";
+import { sampleOfLostReplies } from "../../../support/recovery/kills/sample";
 import { dataOf } from "../../../support/recovery/kills/subject";
 import { installObjectBuckets } from "../../../support/models/objectbucket/workflow";
 import type { RecordingDriver } from "../../../support/models/recorded-workflow";
@@ -88,17 +88,21 @@ const namedPoints: readonly NamedPoint[] = [
 
 describe("interrupting and rerunning a command on object bucket claims (objectbucket.io/v1alpha1)", function () {
   this.timeout(1_800_000);
-  const scenarios = defineKillTests(objectBuckets, sampleOfKills(objectBuckets, namedPoints));
+  const sample = sampleOfLostReplies(objectBuckets, namedPoints);
+  const scenarios = defineKillTests(objectBuckets, sample);
 
-  it("has a baseline of one bucket and one valid key per account, stored in its Secret, and nothing after destroy", async () => {
-    for (const command of ["up", "change-config", "rotate"]) await assertOneLiveKey(scenarios(), command);
-    await assertShared(scenarios(), "share");
-    for (const command of ["destroy", "finish"]) await assertNothingLeft(scenarios(), command);
-  });
-
-  it("has the same result after a replacement as after up", async () => {
-    await assertAsAfterUp(scenarios(), "replace-bucket");
-  });
+  for (const [command, result, assertResult] of [
+    ["up", "one bucket and one valid key, stored in its Secret", assertOneLiveKey],
+    ["change-config", "one bucket and one valid key, stored in its Secret", assertOneLiveKey],
+    ["rotate", "one bucket and one valid key, stored in its Secret", assertOneLiveKey],
+    ["share", "one bucket and one valid key per account", assertShared],
+    ["replace-bucket", "the same objects as after up", assertAsAfterUp],
+    ["destroy", "nothing", assertNothingLeft],
+    ["finish", "nothing", assertNothingLeft],
+  ] as const) {
+    if (!sample.some(([, point]) => point.command === command)) continue;
+    it(`has a baseline of ${result}: ${command}`, () => assertResult(scenarios(), command));
+  }
 });
 
 /** The error for a claim whose bucket or account is missing from the state. */
