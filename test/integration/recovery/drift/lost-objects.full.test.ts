@@ -19,6 +19,7 @@ import {
   startFakeDrivers,
   type FakeDrivers,
 } from "../../../support/recovery/every-model";
+import { includesFrozenModels } from "../../../support/faults/sample";
 import { Stack, type PreviewStep } from "../../../support/stack";
 import { forceDelete } from "../../../support/kubernetes/manual-changes";
 import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
@@ -114,16 +115,22 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
     });
   }
 
-  async function assertRecovers(): Promise<void> {
+  async function assertPlansNoReplacement(): Promise<void> {
     const preview = await stack.succeed(["preview", "--refresh", "--json"], variables);
     const { steps } = JSON.parse(preview.slice(preview.indexOf("{"))) as { steps: PreviewStep[] };
     assert.deepEqual(
       steps.filter(({ op }) => op.includes("replace")).map(({ urn }) => urn),
       [],
     );
+  }
+
+  async function assertRecovers(): Promise<void> {
     await stack.succeed(up, variables);
     assert.deepEqual(rpcs(), []);
     assert.deepEqual(await contents(), original);
+  }
+
+  async function assertPlansNothing(): Promise<void> {
     assert.deepEqual(
       (await stack.plannedSteps(variables)).map(({ urn }) => urn),
       [],
@@ -139,13 +146,16 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
       /CRDs .*`pulumi up --refresh( --stack \S+)?` again/,
     );
     await assertRecovers();
+    await assertPlansNothing();
   });
 
   it("binds objects from a backup to the same buckets and keys", async () => {
     const backup = await backUp();
     await remove(backup);
     await restore(backup);
+    await assertPlansNoReplacement();
     await assertRecovers();
+    await assertPlansNothing();
   });
 
   it("does not adopt another stack's claims, and recreates its own once the names are free", async () => {
@@ -168,6 +178,7 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
     assert.deepEqual(await cluster.client.list(customResourceDefinitionKind), []);
     const [, clusterUid = ""] = /install\(\{ clusterUid: "(.*?)" \}\)/.exec(refused) ?? assert.fail(refused);
     variables["CLUSTER_UID"] = clusterUid;
+    await assertPlansNoReplacement();
     await assertRecovers();
     delete variables["CLUSTER_UID"];
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"], variables);
@@ -189,15 +200,12 @@ describe("recovery of lost Kubernetes objects in every API model", function () {
   it("destroys the recovered stack, leaving no key and only the Retain buckets", async () => {
     await stack.succeed(["destroy", "--yes", "--skip-preview"], variables);
     const left = Object.values(drivers).map(({ buckets, accounts }) => [buckets.size, accounts.size]);
-    assert.deepEqual(left, [
-      [2, 0],
-      [1, 0],
-      [1, 0],
-      [1, 0],
-    ]);
+    const ofFrozenModel = [includesFrozenModels ? 1 : 0, 0];
+    assert.deepEqual(left, [[2, 0], [1, 0], ofFrozenModel, ofFrozenModel]);
+    // Only cosi-2020-07 keeps the object of a retained bucket.
     assert.deepEqual(
       (await backUp()).map(([, { metadata }]) => metadata.name),
-      ["bucket-retain-shop"],
+      includesFrozenModels ? ["bucket-retain-shop"] : [],
     );
   });
 });

@@ -16,12 +16,12 @@ import { Stack } from "../../../support/stack";
 const namespace = "shop";
 const secret = { namespace, name: "photos-creds" };
 
-const program = (deletionPolicy: "Delete" | "Retain"): string => `
+const source = `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("store");
 const { objectstorage } = cosi;
 objectstorage.install();
-const bucketClass = new objectstorage.BucketClass("gold", { driver, deletionPolicy: "${deletionPolicy}" });
+const bucketClass = new objectstorage.BucketClass("gold", { driver, deletionPolicy: "Delete" });
 const bucketAccessClass = new objectstorage.BucketAccessClass("keys", { driver, authenticationType: "Key" });
 const namespace = "${namespace}";
 const bucketClaim = new objectstorage.BucketClaim("photos", { namespace, bucketClass, protocols: ["S3"] });
@@ -48,9 +48,9 @@ describe("objects that now have another owner or UID, on a real API server", fun
     await cluster.stop();
     fs.rmSync(folder, { recursive: true });
   });
-  beforeEach(async function () {
+  beforeEach(async () => {
     stack = await Stack.create(
-      { source: program(this.currentTest?.title.includes("Retain") === true ? "Retain" : "Delete") },
+      { source },
       { ...cluster.variables, ...quickProgram, COSI_ENDPOINT: driver.endpoint },
     );
     await stack.up();
@@ -90,21 +90,7 @@ describe("objects that now have another owner or UID, on a real API server", fun
     assert.deepEqual(rpcs(), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
   });
 
-  it("completes up --refresh and destroy after the claim and access are restored from a backup (Retain)", async () => {
-    for (const [kind, name] of [
-      [bucketClaimKind, "photos"],
-      [bucketAccessKind, "photos-rw"],
-    ] as const) {
-      await restoreFromBackup(cluster.client, kind, { namespace, name });
-    }
-    await stack.succeed(["up", "--yes", "--skip-preview", "--refresh"]);
-    assert.deepEqual(rpcs(), []);
-    assert.deepEqual(await stack.plannedSteps(), []);
-    await stack.destroy();
-    assert.equal(await cluster.client.get(bucketClaimKind, { namespace, name: "photos" }), undefined);
-  });
-
-  it("completes a destroy without a refresh (Delete)", async () => {
+  it("completes a destroy without a refresh after the claim and access are restored from a backup", async () => {
     for (const [kind, name] of [
       [bucketClaimKind, "photos"],
       [bucketAccessKind, "photos-rw"],

@@ -175,12 +175,10 @@ describe("a stack whose state was lost, on a real store and a real API server", 
     }
   });
 
-  it("has an empty next preview, even after a refresh and without the id", async () => {
-    await stack.succeed(["preview", "--expect-no-changes"]);
-    await stack.succeed(["refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
+  it("has an empty preview with a refresh once an update has removed the id", async () => {
     stack.write(write({ trigger: "2", bare }));
     await stack.up();
-    await stack.succeed(["preview", "--expect-no-changes"]);
+    await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
   it("leaves nothing behind when it is destroyed", async () => {

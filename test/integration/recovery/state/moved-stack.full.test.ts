@@ -30,7 +30,7 @@ if (process.env.HAS_PHOTOS === "yes") {
 `;
 const withPhotos = { HAS_PHOTOS: "yes" };
 
-describe("a stack that is renamed or whose components are moved, on a real API server", function () {
+describe("a stack whose components are moved, on a real API server", function () {
   this.timeout(300_000);
   let cluster: Cluster;
   let driver: FakeDriver;
@@ -61,21 +61,11 @@ describe("a stack that is renamed or whose components are moved, on a real API s
   const secretUid = async (): Promise<unknown> =>
     (await cluster.get(secretKind, "photos-creds", namespace)).metadata.uid;
 
-  it("updates the ownership annotations after a rename without an RPC, then shows no changes", async () => {
-    const uid = await secretUid();
-    await stack.succeed(["stack", "rename", "renamed"]);
-    await stack.up(withPhotos);
-    assert.deepEqual(rpcs(), []);
-    assert.equal(await ownerOf(), "organization/program/renamed");
-    assert.equal(await secretUid(), uid);
-    assert.deepEqual(await stack.plannedSteps(withPhotos), []);
-  });
-
   it("transfers components with state move: the other stack's up annotates them without an RPC", async () => {
     const uid = await secretUid();
     await stack.succeed(["stack", "init", "other"]);
     await stack.up();
-    const components = (await stateOf("renamed")).filter(
+    const components = (await stateOf("test")).filter(
       ({ type, id }) => type.startsWith("cosi:objectstorage:") && id === undefined,
     );
     assert.equal(components.length, 4);
@@ -85,7 +75,7 @@ describe("a stack that is renamed or whose components are moved, on a real API s
       "move",
       "--yes",
       "--source",
-      "organization/program/renamed",
+      "organization/program/test",
       "--dest",
       "organization/program/other",
       ...components.map(({ urn }) => urn),
@@ -98,7 +88,7 @@ describe("a stack that is renamed or whose components are moved, on a real API s
   });
 
   it("no longer manages the moved components", async () => {
-    await stack.succeed(["stack", "select", "renamed"]);
+    await stack.succeed(["stack", "select", "test"]);
     assert.deepEqual(await stack.plannedSteps(), []);
     const text = await stack.fail(["up", "--yes", "--skip-preview"], withPhotos);
     assertCode(diagnostics(text), "ForeignObject", "stack organization/program/other");

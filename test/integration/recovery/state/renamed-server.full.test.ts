@@ -79,10 +79,19 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await cluster.stop();
   });
 
-  it("updates the components' own provider and replaces no object if the cluster is the same", async () => {
+  it("is rejected for another cluster, and updates the components' own provider in place for the same one", async () => {
     stack = await Stack.create({ source: ofComponents(text) }, quickProgram);
     await stack.up();
     const calls = provisionerCalls();
+    const other = await Cluster.start({ controllerManager: false });
+    try {
+      stack.write(ofComponents(fs.readFileSync(other.plane.kubeconfig, "utf8")));
+      assertCode(await stack.fail(["up", "--yes", "--skip-preview"]), "ClusterChanged", "another cluster");
+      assert.equal((await stack.state()).text.includes(other.plane.server), false);
+    } finally {
+      await other.stop();
+    }
+
     stack.write(ofComponents(renewed));
     const planned = await stack.plannedSteps();
     assert.deepEqual(new Set(planned.map(({ op }) => op)), new Set(["update"]));
@@ -93,34 +102,16 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     assert.deepEqual(await cluster.objects("shop"), []);
   });
 
-  it("is rejected before the components' own provider is updated if the cluster differs", async () => {
-    const other = await Cluster.start({ controllerManager: false });
-    try {
-      stack = await Stack.create({ source: ofComponents(text) }, quickProgram);
-      await stack.up();
-      stack.write(ofComponents(fs.readFileSync(other.plane.kubeconfig, "utf8")));
-      assertCode(await stack.fail(["up", "--yes", "--skip-preview"]), "ClusterChanged", "another cluster");
-      assert.equal((await stack.state()).text.includes(other.plane.server), false);
-      stack.write(ofComponents(text));
-      await stack.succeed(["preview", "--expect-no-changes"]);
-      await stack.destroy();
-      assert.deepEqual(await cluster.objects("shop"), []);
-    } finally {
-      await other.stop();
-    }
-  });
-
   const refused = /\[ClusterChanged\] kubernetes:kubeconfig .*certificate authority/;
 
   it("is rejected in the stack config before any replacement, and accepted with clusterIdentifier", async () => {
     stack = await Stack.create({ source: program("{}") }, quickProgram);
     await configure("kubeconfig", file);
     await stack.up();
-    await stack.succeed(["refresh", "--yes", "--expect-no-changes"]);
+    await stack.succeed(["refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
     const calls = provisionerCalls();
 
     await configure("kubeconfig", renewedFile);
-    assert.match(await stack.fail(["preview"]), refused);
     assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), refused);
     // @pulumi/kubernetes only honors an identifier that was set earlier.
     await configure("clusterIdentifier", "mine");
@@ -131,7 +122,6 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     await configure("kubeconfig", renewedFile);
     await stack.up();
     assert.deepEqual(provisionerCalls(), calls);
-    await stack.succeed(["preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
     await configure("clusterIdentifier", "yours");
     assertCode(

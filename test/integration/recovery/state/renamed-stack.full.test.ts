@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { includesFrozenModels } from "../../../support/faults/sample";
-import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
+import { customResourceDefinitionKind, secretKind } from "../../../../provider/kubernetes/object";
+import { ownerAnnotation } from "../../../../provider/kubernetes/ownership";
 import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 import { bucketClaimKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
@@ -48,7 +49,6 @@ describe("a renamed stack, on a real API server", function () {
     );
     await stack.up();
     await stack.succeed(["stack", "rename", "renamed"]);
-    await stack.up();
   });
   after(async () => {
     await stack.remove();
@@ -68,25 +68,27 @@ describe("a renamed stack, on a real API server", function () {
     await stack.succeed(["refresh", "--yes", "--skip-preview"]);
   }
 
-  async function assertRecovers(): Promise<void> {
+  it("updates the ownership annotations without an RPC, then shows no changes", async () => {
+    const secretUid = async () =>
+      (await cluster.get(secretKind, "photos-creds", photos.namespace)).metadata.uid;
+    const uid = await secretUid();
+    await stack.up();
+    assert.deepEqual(rpcs(), []);
+    const { metadata } = await cluster.get(bucketClaimKind, photos.name, photos.namespace);
+    assert.equal(metadata.annotations?.[ownerAnnotation], "organization/program/renamed");
+    assert.equal(await secretUid(), uid);
+    assert.deepEqual(await stack.plannedSteps(), []);
+  });
+
+  it("binds a recreated claim to the same bucket, although the claim was renamed with an alias too", async () => {
+    stack.write(program("images", `{ aliases: [{ name: "photos" }] }`));
+    await stack.up();
     const { status } = await cluster.get(bucketClaimKind, photos.name, photos.namespace);
     await loseClaim();
     await stack.up();
     assert.deepEqual(rpcs(), []);
     assert.deepEqual((await cluster.get(bucketClaimKind, photos.name, photos.namespace))["status"], status);
     assert.deepEqual(await stack.plannedSteps(), []);
-  }
-
-  it("binds a recreated claim to the same bucket", async () => {
-    await assertRecovers();
-  });
-
-  it("also rebinds after the claim is renamed with an alias", async () => {
-    const alias = `{ aliases: [{ name: "photos" }] }`;
-    stack.write(program("images", alias));
-    await stack.up();
-    assert.deepEqual(rpcs(), []);
-    await assertRecovers();
   });
 
   it("deletes the CRDs created under its previous name with removeCrds", async () => {
