@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { useProtectedAdopter } from "../../support/protected-adopter";
 
-describe("each way in which the Pulumi CLI skips an adopter in a destroy [DATA-016]", () => {
+// protected-adopter.test.ts has --exclude-protected.
+describe("each further way in which the Pulumi CLI skips an adopter in a destroy [DATA-016]", () => {
   const { stack, buckets, photos } = useProtectedAdopter();
   const destroy = ["destroy", "--yes", "--skip-preview"];
 
   const ways: [args: string[], variables: Record<string, string>][] = [
-    [["--exclude-protected"], {}],
     [["--continue-on-error"], {}],
     [["-x", "**::web"], {}],
     [[], { PULUMI_OPTION_EXCLUDE: "**::web" }],

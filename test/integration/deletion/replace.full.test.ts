@@ -60,7 +60,8 @@ describe("replacement, on a real API server", function () {
     const [refusal = ""] = errors(await stack.fail(["preview"]));
     assertCode(refusal, "DataProtected", "deletionPolicy Delete", "protectData to false", "pulumi up");
     assert.deepEqual(flow.driver.fake.calls, []);
-    await change({ protectData: "false" });
+    stack.write(head + program({ protectData: "false" }));
+    await stack.up();
     assert.deepEqual(flow.driver.fake.calls, []);
   });
 

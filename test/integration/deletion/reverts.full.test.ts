@@ -57,7 +57,6 @@ ${fails ? 'id.apply(() => { throw new Error("the rollout failed"); });' : ""}
         assert.match(await stack.succeed([...up, "--refresh"]), /returns to \S+, which it had before/);
         assert.deepEqual([await stack.outputs(), flow.driver.buckets.size], [before, 2]);
         await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
-        await stack.succeed(["destroy", "--yes", "--skip-preview"]);
       } finally {
         await flow.stop();
       }

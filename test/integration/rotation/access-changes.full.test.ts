@@ -6,6 +6,7 @@ import { administratorOf } from "../../../tools/local/stores/administrator";
 import { iamClient } from "../../../tools/local/stores/clients";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { assertCode } from "../../support/errors";
+import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { assertDenied, assertWorks, inventory } from "../../support/stores/probes";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -63,7 +64,7 @@ describe("changes to an access and an ObjectBucketClaim on SeaweedFS", function 
         STORE_ACCESS_KEY_ID: store.accessKeyId,
         STORE_SECRET_ACCESS_KEY: store.secretAccessKey,
         AWS_EC2_METADATA_DISABLED: "true",
-        PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+        ...quickProgram,
       },
     );
     cleanup.unshift(() => stack.remove());

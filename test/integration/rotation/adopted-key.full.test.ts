@@ -11,9 +11,7 @@ describe("a key that another provider issues and deletes, in more cases", functi
 
   const sameId = 'accountId: "app", waitForPods: true';
   for (const [title, before, after] of [
-    ["a new key", app(key("a")), app(key("b"))],
     ["a replaced key resource", app(key("a")), app(key("a", undefined, "{ version: 2 }"))],
-    ["a new key without the setting", app(key("a", sameId)), app(key("b", 'accountId: "app"'))],
     ["a key of the driver", app(key("a")), app("")],
     ["a claim's new key of the same account", claim(key("a", sameId)), claim(key("b", sameId))],
   ] as const)

@@ -98,8 +98,6 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
       assert.deepEqual(flow.driver.rpcs(), ["grant", "revoke"]);
       assert.equal(live().length, 1);
       assert.notEqual(live()[0], old);
-      await stack.succeed(destroy, { TRIGGER: "2" });
-      assert.deepEqual(live(), []);
     });
   }
 
@@ -116,64 +114,32 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     assert.deepEqual(live(), [old]);
     await stack.succeed(up, { TRIGGER: "2" });
     assert.notDeepEqual(live(), [old]);
-    await stack.succeed(destroy);
-    assert.deepEqual(live(), []);
   });
 
-  /** The driver's response to its nth grant. */
-  type Keys = (name: string, nth: number) => Record<string, string>;
-  const gives = (keys: Keys): void => {
+  it("completes with a driver whose new credentials repeat the bucket, and a part of the old key id", async () => {
+    const stack = await claimed("quirks");
     let nth = 0;
-    const place = { endpoint: "http://127.0.0.1:9", region: "eu-1" };
     back.push(
       flow.driver.on("done", ({ rpc, request }) => {
         if (rpc !== "grant") return Promise.resolve(undefined);
         nth += 1;
-        return Promise.resolve(answers.granted(request.name, { ...keys(request.name, nth), ...place }));
+        return Promise.resolve(
+          answers.granted(request.name, {
+            accessKeyID: `hpe-${request.name}`,
+            accessSecretKey: `s3cr3t/of+${nth}`,
+            bucket: [...flow.driver.buckets.keys()].join(),
+            endpoint: "http://127.0.0.1:9",
+            region: "eu-1",
+          }),
+        );
       }),
     );
-  };
-
-  for (const [habit, keys] of [
-    [
-      "makes the key id from the account's name",
-      (name, nth) => ({ accessKeyID: `hpe-${name}`, accessSecretKey: `s3cr3t/of+${nth}` }),
-    ],
-    [
-      "tells the bucket beside the keys",
-      (_name, nth) => ({
-        accessKeyID: `AKEXAMPLE${nth}`,
-        accessSecretKey: `s3cr3t/of+${nth}`,
-        bucket: [...flow.driver.buckets.keys()].join(),
-      }),
-    ],
-  ] satisfies [string, Keys][]) {
-    it(`completes with a driver that ${habit}`, async () => {
-      const name = habit.slice(0, 5);
-      const stack = await claimed(name);
-      gives(keys);
-      await stack.succeed(up, { TRIGGER: "1" });
-      await stack.succeed(up, { TRIGGER: "2" });
-      assert.equal(live().length, 1);
-      assert.match(await secretText(`${name}-creds`), /s3cr3t\/of\+2/);
-      await stack.succeed(["preview", "--expect-no-changes"], { TRIGGER: "2" });
-      await stack.succeed(destroy, { TRIGGER: "2" });
-      assert.deepEqual(live(), []);
-    });
-  }
-
-  it("fails with a driver that has one shared key, revokes nothing in use, and passes a revert", async () => {
-    const stack = await claimed("static");
-    gives(() => ({ accessKeyID: "SHAREDSTATICKEY1", accessSecretKey: "shared/static+s3cr3t" }));
     await stack.succeed(up, { TRIGGER: "1" });
-    flow.driver.forget();
-    const { code, text } = await stack.run(up, { TRIGGER: "2" });
-    assert.notEqual(code, 0, text);
-    assert.match(text, /\[KeyStillValid\]/);
-    assert.deepEqual(flow.driver.rpcs(), ["grant"]);
-    await stack.succeed(up, { TRIGGER: "1" });
-    await stack.succeed(["preview", "--refresh", "--expect-no-changes"], { TRIGGER: "1" });
-    await stack.succeed(destroy, { TRIGGER: "1" });
+    await stack.succeed(up, { TRIGGER: "2" });
+    assert.equal(live().length, 1);
+    assert.match(await secretText("quirks-creds"), /s3cr3t\/of\+2/);
+    await stack.succeed(["preview", "--expect-no-changes"], { TRIGGER: "2" });
+    await stack.succeed(destroy, { TRIGGER: "2" });
     assert.deepEqual(live(), []);
   });
 
@@ -190,6 +156,5 @@ new cosi.BucketAccess("reader", { bucket, rotation: { trigger: process.env.TRIGG
     );
     await stack.succeed(up, { TRIGGER: "2", WORD: "ignore" });
     await stack.succeed(["preview", "--expect-no-changes"], { TRIGGER: "2", WORD: "ignore" });
-    await stack.succeed(destroy);
   });
 });

@@ -3,7 +3,7 @@ import { Workflow202007 } from "./cosi-2020-07/workflow";
 import { DeploymentWorkflow } from "./deployment/workflow";
 import { ClaimWorkflow } from "./objectbucket/workflow";
 import { Workflow } from "./objectstorage/workflow";
-import { includesFrozenModels } from "../faults/sample";
+import { sampleOf } from "../faults/sample";
 
 /** How a program declares a class and a claim in each API model. */
 const allModels = [
@@ -48,6 +48,7 @@ const allModels = [
   },
 ];
 
-export const models = allModels.filter(
-  ({ claimType }) => includesFrozenModels || !claimType.startsWith("cosi2020"),
+/** The sample leaves out the frozen models, and the Deployment Interface, which shares the code of a BucketClaim. */
+export const models = sampleOf("claim models", allModels, ({ workflow, claimType }) =>
+  workflow === Workflow || workflow === ClaimWorkflow ? [claimType] : [],
 );
