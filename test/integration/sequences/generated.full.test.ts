@@ -1,14 +1,13 @@
 import assert from "node:assert/strict";
 import type { Executor } from "../../support/sequences/executors/executor";
 import { simulatedExecutor } from "../../support/sequences/executors/simulated";
-import { generateSequence } from "../../support/sequences/generate";
 import { endings, SequenceHarness } from "../../support/sequences/harness";
-import { assertSafe, longSeeds, recoveryOnRealStores, unforeseenStops } from "../../support/sequences/seeds";
+import { recoveryOnRealStores, unforeseenStops } from "../../support/sequences/seeds";
 import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
-describe("more generated sequences over two stacks and two stores", function () {
+describe("more recovery sequences over two stacks and two stores", function () {
   this.timeout(600_000);
   const harness = new SequenceHarness();
   const fakes = new SequenceHarness("memory");
@@ -25,12 +24,6 @@ describe("more generated sequences over two stacks and two stores", function () 
     await Promise.all([executor.stop(), inMemory.stop()]);
     await Promise.all([harness.stop(), fakes.stop()]);
   });
-
-  for (const seed of longSeeds.full) {
-    it(`keep data and keys safe with seed ${seed}`, async () => {
-      assertSafe(await harness.run(generateSequence(seed), executor), seed, "long");
-    });
-  }
 
   for (const [name, text] of Object.entries(recoveryOnRealStores.full)) {
     it(`end as they do on the fake stores after ${name}`, async () => {

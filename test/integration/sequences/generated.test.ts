@@ -10,7 +10,6 @@ import { parseSequence } from "../../support/sequences/sequence";
 import { failureText, worstFinding } from "../../support/sequences/shrink";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 
-const seeds = longSeeds.integration;
 const recoverySequences = recoveryOnRealStores.integration;
 
 describe("generated sequences over two stacks and two stores", function () {
@@ -32,7 +31,7 @@ describe("generated sequences over two stacks and two stores", function () {
     await Promise.all([harness.stop(), fakes.stop()]);
   });
 
-  for (const seed of seeds) {
+  for (const seed of longSeeds) {
     it(`keep data and keys safe with seed ${seed} [DATA-003] [DATA-011] [DATA-012] [DATA-013] [DATA-014] [DATA-015]`, async () => {
       const outcome = await harness.run(generateSequence(seed), executor, unforeseenStops);
       outcomes.push(outcome);
@@ -64,7 +63,7 @@ describe("generated sequences over two stacks and two stores", function () {
 
   it("perform every operation, and most of their commands succeed", function () {
     // With --grep, only some of them have run.
-    if (outcomes.length < seeds.length + Object.keys({ ...fixedSequences, ...recoverySequences }).length)
+    if (outcomes.length < longSeeds.length + Object.keys({ ...fixedSequences, ...recoverySequences }).length)
       this.skip();
     const performed = outcomes.flatMap(({ sequence }) => sequence.steps.map(({ operation }) => operation));
     assert.deepEqual(

@@ -20,7 +20,8 @@ const COMMAND = [
 describe("pulumi-cosi conformance --check-credentials", function () {
   this.timeout(300_000);
 
-  for (const name of STORE_NAMES) {
+  // drivers/s3/conformance.full.test.ts runs more checks on SeaweedFS.
+  for (const name of STORE_NAMES.filter((each) => each !== "seaweedfs")) {
     it(`on ${name}: passes and leaves nothing`, async function () {
       const store = await startStoreOrSkip(this, name);
       try {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { LocalStore } from "../../../tools/local/store-access";
+import { sampleOf } from "../../support/faults/sample";
 import { failedResource, printed, wire } from "../../support/lifecycle";
 import { beginRun } from "../../support/run";
 import { ClusteredGarage, deleting, FailingGarage, remove } from "../../support/stores/failing-garage";
@@ -101,30 +102,33 @@ describe("a node that returns after a create has failed without a quorum", funct
     "the other node for each third request": () => Number(requests++ % 3 === 0),
   };
 
-  for (const [route, nextNode] of Object.entries(routes)) {
-    for (const retries of [true, false]) {
-      it(`leaves nothing unnamed after ${retries ? "a retry and " : ""}a destroy through ${route}`, async () => {
-        garage.nextNode = () => 0;
-        await garage.killOne();
-        beginRun();
-        let outputs = wire((await failedResource(buckets.create(garage.inputs(0.5)))).properties);
-        await garage.cluster.recover();
-        garage.nextNode = nextNode;
-        beginRun();
-        if (retries) outputs = await buckets.update(outputs, garage.inputs(60));
-        else outputs = { ...outputs, driver: { ...(outputs["driver"] as object), retryBudgetSeconds: 60 } };
-        const warnings = await printed(() => remove(outputs));
+  const cases = Object.entries(routes).flatMap(([route, nextNode]) =>
+    [true, false].map((retries) => ({ route, nextNode, retries })),
+  );
+  const sample = sampleOf("returning node", cases, ({ route, retries }) => [route, String(retries)]);
 
-        const left = await garage.admin.call<{ id: string; name: string }[]>("ListKeys");
-        // The driver cannot know of the key if two listings in a row go to the node that lacks it.
-        if (!/has missed it|for three requests/.test(route)) assert.deepEqual(left, []);
-        for (const { id, name } of left) {
-          assert.ok(warnings.join().includes(`a key named "${name.replace(/ .*/, "")}" may remain`), name);
-          await garage.admin.call(`DeleteKey?id=${id}`);
-        }
-        await garage.assertNothingRemains();
-      });
-    }
+  for (const { route, nextNode, retries } of sample) {
+    it(`leaves nothing unnamed after ${retries ? "a retry and " : ""}a destroy through ${route}`, async () => {
+      garage.nextNode = () => 0;
+      await garage.killOne();
+      beginRun();
+      let outputs = wire((await failedResource(buckets.create(garage.inputs(0.5)))).properties);
+      await garage.cluster.recover();
+      garage.nextNode = nextNode;
+      beginRun();
+      if (retries) outputs = await buckets.update(outputs, garage.inputs(60));
+      else outputs = { ...outputs, driver: { ...(outputs["driver"] as object), retryBudgetSeconds: 60 } };
+      const warnings = await printed(() => remove(outputs));
+
+      const left = await garage.admin.call<{ id: string; name: string }[]>("ListKeys");
+      // The driver cannot know of the key if two listings in a row go to the node that lacks it.
+      if (!/has missed it|for three requests/.test(route)) assert.deepEqual(left, []);
+      for (const { id, name } of left) {
+        assert.ok(warnings.join().includes(`a key named "${name.replace(/ .*/, "")}" may remain`), name);
+        await garage.admin.call(`DeleteKey?id=${id}`);
+      }
+      await garage.assertNothingRemains();
+    });
   }
 });
 

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { StoreAccess } from "../../../tools/local/store-access";
 import { s3Client } from "../../../tools/local/stores/clients";
 import { assertCode } from "../../support/errors";
+import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { s3OnlyKey } from "../../support/stores/s3-only-key";
 import { startStoreOrSkip } from "../../support/stores/start-or-skip";
@@ -45,7 +46,7 @@ describe("a Pulumi program with the s3 backend", function () {
           STORE_ACCESS_KEY_ID: key.accessKeyId,
           STORE_SECRET_ACCESS_KEY: key.secretAccessKey,
           AWS_EC2_METADATA_DISABLED: "true",
-          PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+          ...quickProgram,
         },
       );
       assertCode(await stack.fail(["preview"]), "UnsupportedFeature", "pass it as existingAccount");

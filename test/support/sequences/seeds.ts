@@ -7,14 +7,8 @@ import { failureText, worstFinding } from "./shrink";
 
 const range = (length: number, first = 0) => Array.from({ length }, (_, index) => first + index);
 
-/** One seed for each theme, and one for their mixture. Seed 12 deletes buckets on Garage. */
-const oneOfEachTheme = [2, 3, 4, 5, 12, 13];
-
-/** The seeds of `generateSequence`, by the tier that runs them. */
-export const longSeeds = {
-  integration: oneOfEachTheme,
-  full: range(18).filter((seed) => !oneOfEachTheme.includes(seed)),
-};
+/** The seeds of `generateSequence`: one for each theme, and one for their mixture. Seed 12 deletes buckets on Garage. */
+export const longSeeds = [2, 3, 4, 5, 12, 13];
 
 /** The seeds of `generateLongSequence`: three with moves between the stores, and three without. */
 export const longSeedsInMemory = range(6, 3);

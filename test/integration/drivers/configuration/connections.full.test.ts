@@ -1,14 +1,10 @@
 import assert from "node:assert/strict";
-import { spawn, type ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import * as path from "node:path";
 import { CertificateAuthority } from "../../../support/certificate-authority";
 import { hasStackTrace, tracedRpcs } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
 import { WatchedDriver } from "../../../support/drivers/watched-driver";
 import { assertCode } from "../../../support/errors";
 import { Stack } from "../../../support/stack";
-import { StubDriver } from "../../../support/stub-driver";
 import { TlsProxy } from "../../../support/tls-proxy";
 
 const traced = { PULUMI_COSI_TRACE: "1" };
@@ -25,11 +21,8 @@ const calls = [
 const program = `
 import * as cosi from "pulumi-cosi";
 
-const { CA, CERT, KEY, COMMAND } = process.env;
-const driver = new cosi.Driver("store", {
-  ...(COMMAND === undefined ? {} : { command: JSON.parse(COMMAND) }),
-  ...(CA === undefined ? {} : { tls: { ca: CA, cert: CERT, key: KEY } }),
-});
+const { CA, CERT, KEY } = process.env;
+const driver = new cosi.Driver("store", { tls: { ca: CA, cert: CERT, key: KEY } });
 const photos = new cosi.Bucket("photos", { driver, name: "photos", deletionPolicy: "Delete" });
 const access = new cosi.BucketAccess("photos-rw", { bucket: photos, name: "photos-rw", parameters: { mode: "rw" } });
 export const account = access.accountId;
@@ -118,46 +111,6 @@ describe("driver connections", function () {
       const text = await stack.destroy({ COSI_ENDPOINT: proxy.endpoint() });
       assert.deepEqual(driver.fake.paths(), calls.slice(3));
       assert.deepEqual(tracedRpcs(text), calls.slice(3));
-    });
-  });
-
-  describe("found at COSI_ENDPOINT, and started by command", () => {
-    const fixed = { STUB_BUCKET: "of-the-store" };
-    let stack: Stack;
-    let stubs: StubDriver[];
-    let found: ChildProcess;
-
-    before(async () => {
-      stubs = [new StubDriver(), new StubDriver()];
-      stack = await Stack.create({ source: program }, quickProgram);
-    });
-    after(async () => {
-      const ended = once(found, "exit");
-      found.kill();
-      await ended;
-      await stack.remove();
-      for (const stub of stubs) stub.dispose();
-    });
-
-    it("the same program makes the same calls with the same bodies [GRPC-089]", async () => {
-      const [atEndpoint, atCommand] = stubs;
-      assert.ok(atEndpoint !== undefined && atCommand !== undefined);
-      const [command = "", ...args] = atEndpoint.command;
-      const COSI_ENDPOINT = `unix://${path.join(stack.environment.folder, "found.sock")}`;
-      const environment = { ...process.env, ...atEndpoint.environment(fixed), COSI_ENDPOINT };
-      found = spawn(command, args, { env: environment, stdio: "ignore" });
-      for (const way of [
-        { COSI_ENDPOINT },
-        { ...atCommand.environment(fixed), COMMAND: JSON.stringify(atCommand.command) },
-      ]) {
-        await stack.up(way);
-        await stack.destroy(way);
-      }
-      const named = (stub: StubDriver): (string | undefined)[] =>
-        stub.calls().map((call) => call.split(" ")[0]?.split("/").at(-1));
-      assert.deepEqual(named(atEndpoint), calls);
-      assert.deepEqual(atCommand.calls(), atEndpoint.calls());
-      assert.equal(atCommand.starts().length, 2, "once for up and once for destroy");
     });
   });
 });

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
+import { quickProgram } from "../../../support/programs/program";
 import { Stack } from "../../../support/stack";
 import { inventory } from "../../../support/stores/probes";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
@@ -32,7 +33,7 @@ describe("a program with a wrong key or backend for MinIO", function () {
           WRONG_ACCESS_KEY_ID: store.accessKeyId,
           WRONG_SECRET_ACCESS_KEY: "a-mistyped-secret",
           AWS_EC2_METADATA_DISABLED: "true",
-          PULUMI_NODEJS_TRANSPILE_ONLY: "true",
+          ...quickProgram,
         },
       );
       stack.registerSecret("the administrator's secret", store.secretAccessKey);

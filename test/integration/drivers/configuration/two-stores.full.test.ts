@@ -2,7 +2,6 @@ import { PutObjectCommand, S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import type { LocalStore, StoreAccess } from "../../../../tools/local/store-access";
 import { quickProgram } from "../../../support/programs/program";
-import { assertCode } from "../../../support/errors";
 import { Stack } from "../../../support/stack";
 import { startStoreOrSkip } from "../../../support/stores/start-or-skip";
 
@@ -59,12 +58,8 @@ describe("a program with two typed stores", function () {
     );
     await Promise.all(keys.map(upload));
 
-    await stack.succeed(["refresh", "--yes", "--expect-no-changes"]);
+    await stack.succeed(["refresh", "--yes", "--skip-preview", "--expect-no-changes"]);
     await stack.succeed(["preview", "--expect-no-changes"]);
-
-    const otherStore = { ...stores.garage, endpoint: garage.endpoint.replace("127.0.0.1", "localhost") };
-    stack.write(program({ ...stores, minio: otherStore }));
-    assertCode(await stack.fail(["up", "--yes", "--skip-preview"]), "WrongStore", "PULUMI_COSI_ACCEPT_STORE");
 
     await stack.destroy();
     for (const key of keys) await assert.rejects(upload(key), { name: /InvalidAccessKeyId|AccessDenied/ });

@@ -16,6 +16,11 @@ const ANSWERED_MS = 30_000;
 /** The command of a statement, such as `CREATE ROLE`. Taking and releasing a lock count as commands. */
 const KEYWORD = /(?:CREATE|ALTER|DROP) [A-Z]+|SELECT pg_advisory_\w+|[A-Z]+/;
 
+/** A connection that is lost before a statement leaves the same state as one that is lost after the previous one. */
+const fates = sampleOf("fates", ["lost before", "lost after"] as const, (fate) =>
+  fate === "lost after" ? [fate] : [],
+);
+
 describe("interrupted PostgreSQL driver operations", function () {
   this.timeout(300_000);
   let fixture: Fixture;
@@ -129,7 +134,7 @@ describe("interrupted PostgreSQL driver operations", function () {
   }
 
   for (const work of works) {
-    for (const fate of ["lost before", "lost after"] as const) {
+    for (const fate of fates) {
       it(`a retry completes ${work.name} interrupted at a statement (connection ${fate} it) ${work.ids}`, async () => {
         for await (const last of statementNumbers(work, `retry ${fate}`)) {
           const name = admin.name();
@@ -165,7 +170,7 @@ describe("interrupted PostgreSQL driver operations", function () {
     const work = works[index];
     if (work === undefined) throw new Error(`there is no work ${index}`);
 
-    for (const fate of ["lost before", "lost after"] as const) {
+    for (const fate of fates) {
       it(`a ${opposite} cleans up ${work.name} interrupted at a statement (connection ${fate} it) [DEP-051]`, async () => {
         for await (const last of statementNumbers(work, `undo ${fate}`)) {
           const name = admin.name();

@@ -1,19 +1,6 @@
 import { type ServiceError, status } from "@grpc/grpc-js";
-import {
-  CreateAccessKeyCommand,
-  CreateUserCommand,
-  PutUserPolicyCommand,
-  TagUserCommand,
-} from "@aws-sdk/client-iam";
-import {
-  CreateBucketCommand,
-  DeleteObjectCommand,
-  GetObjectCommand,
-  ListObjectsV2Command,
-  PutBucketTaggingCommand,
-  PutObjectCommand,
-  type S3Client,
-} from "@aws-sdk/client-s3";
+import { CreateAccessKeyCommand } from "@aws-sdk/client-iam";
+import { GetObjectCommand, type S3Client } from "@aws-sdk/client-s3";
 import assert from "node:assert/strict";
 import {
   AuthenticationType,
@@ -22,9 +9,9 @@ import {
 import { type DriverClient, refusal } from "../../../drivers/s3/support/driver-client";
 import type { DriverProcess } from "../../../drivers/s3/support/driver-process";
 import type { StoreAdmin } from "../../../drivers/s3/support/store-admin";
-import { sampleOf } from "../../../support/faults/sample";
 import { Fixture } from "./fixture";
 
+// stores/driver.test.ts has the rights of keys and repeated grants, and stores/interruptions.full.test.ts the faults.
 describe("S3 driver accounts on a real store", function () {
   this.timeout(180_000);
   let fixture: Fixture;
@@ -47,7 +34,6 @@ describe("S3 driver accounts on a real store", function () {
   });
 
   beforeEach(async () => {
-    fixture.proxy.actionFor = () => "pass";
     bucket = admin.name();
     await client.create(bucket);
     await admin.put(bucket, "object");
@@ -88,88 +74,6 @@ describe("S3 driver accounts on a real store", function () {
     await client.revoke(longest, reply.accountId);
   });
 
-  describe("with the access mode", () => {
-    const operations = {
-      put: (s3: S3Client, of: string) =>
-        s3.send(new PutObjectCommand({ Bucket: of, Key: "new", Body: "new" })),
-      get: (s3: S3Client, of: string) => s3.send(new GetObjectCommand({ Bucket: of, Key: "object" })),
-      list: (s3: S3Client, of: string) => s3.send(new ListObjectsV2Command({ Bucket: of })),
-      delete: (s3: S3Client, of: string) => s3.send(new DeleteObjectCommand({ Bucket: of, Key: "new" })),
-    };
-    for (const [mode, params, allowed] of [
-      ["rw", { accessMode: "rw" }, ["put", "get", "list", "delete"]],
-      ["rw by default", {}, ["put", "get", "list", "delete"]],
-      ["ro", { accessMode: "ro" }, ["get", "list"]],
-      ["wo", { accessMode: "wo" }, ["put", "delete"]],
-    ] as const) {
-      it(`${mode}, a key may ${allowed.join(", ")} in its bucket and nothing anywhere else [GRPC-095]`, async () => {
-        const other = `${bucket}-other`;
-        await client.create(other);
-        await admin.put(other, "object");
-        const { s3, account } = await grant(bucket, admin.name(), params);
-        const may: string[] = [];
-        for (const [name, operation] of Object.entries(operations)) {
-          if (await permitted(operation(s3, bucket))) {
-            may.push(name);
-          }
-          assert.equal(await permitted(operation(s3, other)), false, `${name} in another bucket`);
-        }
-        assert.deepEqual(may, allowed);
-        assert.equal(await permitted(s3.send(new CreateBucketCommand({ Bucket: admin.name() }))), false);
-        const Tagging = { TagSet: [{ Key: "cosi-driver", Value: "forged" }] };
-        assert.equal(
-          await permitted(s3.send(new PutBucketTaggingCommand({ Bucket: bucket, Tagging }))),
-          false,
-        );
-        await client.revoke(bucket, account);
-      });
-    }
-  });
-
-  it("creates separate accounts and keys for two names, and revokes them independently [GRPC-024] [GRPC-026]", async () => {
-    const [a, b] = [await grant(bucket, admin.name()), await grant(bucket, admin.name())];
-    assert.notEqual(a.account, b.account);
-    assert.notEqual(a.keyId, b.keyId);
-    await client.revoke(bucket, a.account);
-    await untilRefused(a.s3, bucket);
-    assert.equal(await read(b.s3, bucket), "text");
-    assert.ok(!(await admin.users()).includes(a.account));
-  });
-
-  it("rejects an existing name with another bucket or mode, and keeps its key [GRPC-024]", async () => {
-    const name = admin.name();
-    const other = admin.name();
-    await client.create(other);
-    const { account, s3 } = await grant(bucket, name, { accessMode: "ro" });
-    const keys = await admin.keysOf(account);
-    for (const [of, params] of [
-      [other, { accessMode: "ro" }],
-      [bucket, { accessMode: "rw" }],
-      [bucket, {}],
-    ] as const) {
-      const { details } = await refusal(client.grant(of, name, params), status.ALREADY_EXISTS);
-      assert.match(details, new RegExp(`"${name}".*"${bucket}"`));
-    }
-    assert.deepEqual(await admin.keysOf(account), keys);
-    assert.equal(await read(s3, bucket), "text");
-  });
-
-  it("keeps one account and only the last key after ten identical grants [GRPC-025]", async () => {
-    const name = admin.name();
-    const grants = [];
-    for (let count = 0; count < 10; count++) {
-      grants.push(await grant(bucket, name));
-    }
-    const last = grants.at(-1);
-    assert.ok(last !== undefined);
-    assert.deepEqual([...new Set(grants.map(({ account }) => account))], [last.account]);
-    assert.deepEqual(await admin.keysOf(last.account), [last.keyId]);
-    assert.equal(await read(last.s3, bucket), "text");
-    for (const earlier of grants.slice(0, -1)) {
-      await untilRefused(earlier.s3, bucket);
-    }
-  });
-
   it("validates a repeated grant after a kill and restart", async () => {
     const name = admin.name();
     const first = await fixture.startDriver();
@@ -178,31 +82,6 @@ describe("S3 driver accounts on a real store", function () {
     const again = await grant(bucket, name);
     assert.equal(again.account, accountId);
     assert.deepEqual(await admin.keysOf(accountId), [again.keyId]);
-  });
-
-  const grantSteps = ["CreateUser", "TagUser", "PutUserPolicy", "ListAccessKeys", "CreateAccessKey"];
-  for (const [action, fate] of faultsOf("grant", grantSteps)) {
-    it(`completes a grant whose step ${action} failed (${fate}), leaving one valid key [GRPC-057] [GRPC-025]`, async () => {
-      const name = admin.name();
-      fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
-      await refusal(client.grant(bucket, name), status.UNAVAILABLE);
-      fixture.proxy.actionFor = () => "pass";
-      const { account, keyId, s3 } = await grant(bucket, name);
-      assert.deepEqual(await admin.keysOf(account), [keyId]);
-      assert.equal(await read(s3, bucket), "text");
-      await client.revoke(bucket, account);
-    });
-  }
-
-  it("grants access to a bucket that it did not create", async () => {
-    const foreign = admin.name();
-    await admin.createBucket(foreign);
-    await admin.put(foreign, "object");
-    const before = await admin.settingsOf(foreign);
-    const { s3, account } = await grant(foreign, admin.name());
-    assert.equal(await read(s3, foreign), "text");
-    await client.revoke(foreign, account);
-    assert.deepEqual(await admin.settingsOf(foreign), before);
   });
 
   it("returns NOT_FOUND for a grant on a missing bucket, and creates no user [GRPC-077]", async () => {
@@ -231,24 +110,6 @@ describe("S3 driver accounts on a real store", function () {
     assert.ok(!(await admin.users()).includes(account));
   });
 
-  const revokeSteps = ["ListAccessKeys", "DeleteAccessKey", "DeleteUserPolicy", "DeleteUser"];
-  for (const [action, fate] of faultsOf("revoke", revokeSteps)) {
-    it(`finishes a revoke whose step ${action} failed (${fate}) [GRPC-027] [GRPC-057]`, async () => {
-      const { account, s3 } = await grant(bucket, admin.name());
-      fixture.proxy.actionFor = (request) => (request.action === action ? fate : "pass");
-      const { details } = await client.revoke(bucket, account).then(
-        () => ({ details: "" }),
-        (error: unknown) => ({ details: String(error) }),
-      );
-      // The SDK retries a delete whose response was lost, and finds nothing left to delete.
-      assert.ok(fate === "lose reply" || details.includes("UNAVAILABLE"), details);
-      fixture.proxy.actionFor = () => "pass";
-      await client.revoke(bucket, account);
-      await untilRefused(s3, bucket);
-      assert.ok(!(await admin.users()).includes(account));
-    });
-  }
-
   it("returns OK for a revoke if the account or its bucket is missing [GRPC-027]", async () => {
     const { account } = await grant(bucket, admin.name());
     await client.revoke(bucket, account);
@@ -269,32 +130,6 @@ describe("S3 driver accounts on a real store", function () {
     const { details } = await refusal(client.revoke(other, account), status.FAILED_PRECONDITION);
     assert.match(details, new RegExp(`"${bucket}"`));
     assert.equal(await read(s3, bucket), "text");
-  });
-
-  it("never touches a user that it did not create", async () => {
-    const [plain, other] = [admin.name(), admin.name()];
-    await admin.iam.send(new CreateUserCommand({ UserName: plain }));
-    await admin.iam.send(new CreateUserCommand({ UserName: other }));
-    const Tags = [
-      { Key: "cosi-driver", Value: "s3.other.test" },
-      { Key: "cosi-account", Value: "a" },
-      { Key: "cosi-bucket", Value: bucket },
-    ];
-    await admin.iam.send(new TagUserCommand({ UserName: other, Tags }));
-    const PolicyDocument = JSON.stringify({
-      Version: "2012-10-17",
-      Statement: [{ Effect: "Allow", Action: "s3:GetObject", Resource: `arn:aws:s3:::${bucket}/*` }],
-    });
-    await admin.iam.send(new PutUserPolicyCommand({ UserName: plain, PolicyName: "p", PolicyDocument }));
-    await admin.iam.send(new CreateAccessKeyCommand({ UserName: plain }));
-    for (const user of [plain, other]) {
-      const keys = await admin.keysOf(user);
-      const { details } = await refusal(client.revoke(bucket, user), status.FAILED_PRECONDITION);
-      assert.match(details, new RegExp(`"${user}"`));
-      assert.deepEqual(await admin.keysOf(user), keys);
-      assert.ok((await admin.users()).includes(user));
-    }
-    assert.deepEqual(await admin.tagsOfUser(other), Tags);
   });
 
   it("grants again after a revoke, and only the last key works [GRPC-018]", async () => {
@@ -382,13 +217,6 @@ describe("S3 driver accounts on a real store", function () {
   }
 });
 
-/** Pairs of a call's step and a fault. The sample has each step and each fault. */
-function faultsOf(call: string, actions: readonly string[]) {
-  const fates = ["refuse", "lose reply"] as const;
-  const points = actions.flatMap((action) => fates.map((fate) => [action, fate] as const));
-  return sampleOf(call, points, (point) => point);
-}
-
 function secretsOf({ credentials }: DriverGrantBucketAccessResponse) {
   const secrets = credentials.get("s3")?.secrets;
   return {
@@ -400,17 +228,6 @@ function secretsOf({ credentials }: DriverGrantBucketAccessResponse) {
 async function read(s3: S3Client, bucket: string): Promise<string | undefined> {
   const { Body } = await s3.send(new GetObjectCommand({ Bucket: bucket, Key: "object" }));
   return Body?.transformToString();
-}
-
-/** Whether the store allows a request. Any error other than a denial fails the test. */
-async function permitted(request: Promise<unknown>): Promise<boolean> {
-  try {
-    await request;
-    return true;
-  } catch (error) {
-    assert.ok(error instanceof Error && error.name === "AccessDenied", String(error));
-    return false;
-  }
 }
 
 /** Waits until the store rejects the key, because revocation may take a moment. */

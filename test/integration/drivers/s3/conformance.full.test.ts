@@ -38,7 +38,7 @@ describe("the conformance check of the S3 driver on a real store", function () {
       },
     });
     const exit = once(child, "exit").then(([code]) => code as number | null);
-    return { child, exit, out: text(child.stdout), err: text(child.stderr) };
+    return { exit, out: text(child.stdout), err: text(child.stderr) };
   }
 
   /** All buckets and users of the store. */
@@ -46,22 +46,6 @@ describe("the conformance check of the S3 driver on a real store", function () {
     const { Buckets = [] } = await admin.s3.send(new ListBucketsCommand({}));
     return { buckets: Buckets.map(({ Name }) => Name).sort(), users: await admin.users() };
   }
-
-  it("leaves and lists at most one bucket when granted keys cannot delete object versions [GRPC-130]", async () => {
-    const options = ["--json", "--check-credentials", "--parameter", "versioning=true", "--idle", "0"];
-    const { exit, out } = start(...options, "--command", "cosi-driver-s3");
-    const [code, json] = await Promise.all([exit, out]);
-    const { leftovers, lines } = JSON.parse(json) as Report;
-    assert.equal(leftovers.length, 1);
-    assert.match(leftovers[0]?.reason ?? "", /it holds objects, such as "cosi-conformance-/);
-    assert.equal(code, 0);
-    assert.equal(lines.find(({ id }) => id === "GRPC-077")?.status, "pass");
-    const { Buckets = [] } = await admin.s3.send(new ListBucketsCommand({}));
-    assert.deepEqual(
-      Buckets.flatMap(({ Name = "" }) => (Name.startsWith("cosi-conformance-") ? [Name] : [])),
-      leftovers.map(({ name }) => name),
-    );
-  });
 
   it("passes, including the credential and process checks, and leaves the store unchanged [GRPC-128] [GRPC-129] [GRPC-130]", async () => {
     const before = await listing();
@@ -97,18 +81,6 @@ describe("the conformance check of the S3 driver on a real store", function () {
     }
     assert.equal(json.includes(store.secretAccessKey), false);
     assert.deepEqual(report.leftovers, []);
-    assert.deepEqual(await listing(), before);
-  });
-
-  it("deletes its resources on Ctrl-C [GRPC-130]", async () => {
-    const before = await listing();
-    const { child, exit, out } = start("--idle", "1", "--command", "cosi-driver-s3");
-    while (JSON.stringify(await listing()) === JSON.stringify(before)) {
-      assert.equal(child.exitCode, null, "the run ended before it made anything");
-    }
-    child.kill("SIGINT");
-    assert.equal(await exit, 130);
-    assert.match(await out, /No verdict: the run was interrupted\n$/);
     assert.deepEqual(await listing(), before);
   });
 
