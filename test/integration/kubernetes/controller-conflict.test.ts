@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { leaseKind } from "../../../provider/kubernetes/controller-conflict";
 import {
+  configMapKind,
   deploymentKind,
+  secretKind,
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
@@ -14,46 +16,44 @@ import {
 import { bucketClaimKind, controllerDeployment } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { driverName } from "../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../support/errors";
-import { ClaimWorld } from "../../support/models/objectstorage/world";
-import { assertSucceeded, SmallStack } from "../../support/faults/small-stack";
+import { ObjectStorageFixture } from "../../support/models/objectstorage/fixture";
+import { ClaimHarness } from "../../support/models/objectbucket/claim-harness";
+import { assertSucceeded } from "../../support/program-stack";
 import { Lifecycle, printed, type Properties } from "../../support/lifecycle";
-import { claimProgram } from "../../support/models/objectbucket/claim-program";
-import { installObjectBuckets } from "../../support/models/objectbucket/workflow";
-import { obcOf, obOf, rookClaim } from "../../support/models/objectbucket/rook-claim";
+import { configMapOf, obcOf, obOf, rookClaim, secretOf } from "../../support/models/objectbucket/rook-claim";
 import { beginRun } from "../../support/run";
 import { asNobody, newNamespace, stackId } from "../../support/kubernetes/shared-cluster";
 import { owner } from "../../support/models/objectstorage/objects";
-import { bucketAccessProvider, nameGuardProvider as guardProvider } from "../../support/providers";
+import { nameGuardProvider as guardProvider } from "../../support/providers";
 
 describe("detection of controllers that would act on the same claims", function () {
   this.timeout(120_000);
   const guard = new Lifecycle(guardProvider);
   const created: [KubernetesKind, KubernetesObject][] = [];
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
   let namespace: string;
   let runs = 0;
 
   before(async () => {
-    world = await ClaimWorld.start();
-    await installObjectBuckets(world.cluster);
+    fixture = await ObjectStorageFixture.start();
   });
   beforeEach(async () => {
     beginRun();
-    world.reset();
-    namespace = await newNamespace(world.cluster);
+    fixture.reset();
+    namespace = await newNamespace(fixture.cluster);
   });
   afterEach(async () => {
-    for (const [kind, { metadata }] of created.splice(0)) await world.cluster.client.delete(kind, metadata);
+    for (const [kind, { metadata }] of created.splice(0)) await fixture.cluster.client.delete(kind, metadata);
   });
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   /** Lookups are cached per client, and a different kubeconfig text gets a new client, as a new run does. */
-  function newTarget(kubeconfig = world.cluster.kubeconfig): KubernetesTarget {
+  function newTarget(kubeconfig = fixture.cluster.kubeconfig): KubernetesTarget {
     return { kubeconfig: kubeconfig + "\n".repeat(++runs), stackId };
   }
 
   async function create(kind: KubernetesKind, object: KubernetesObject): Promise<void> {
-    created.push([kind, await world.cluster.client.create(kind, object)]);
+    created.push([kind, await fixture.cluster.client.create(kind, object)]);
   }
 
   function lease(name: string, { ageSeconds = 60, holderIdentity = "pod-1" } = {}): Promise<void> {
@@ -68,7 +68,7 @@ describe("detection of controllers that would act on the same claims", function 
     const metadata = { namespace, name };
     await create(deploymentKind, { metadata, spec: { selector: { matchLabels: labels }, template } });
     const status = { replicas: 1, readyReplicas: 1, availableReplicas: 1 };
-    await world.cluster.client.patchStatus(deploymentKind, metadata, status);
+    await fixture.cluster.client.patchStatus(deploymentKind, metadata, status);
   }
 
   describe("COSI [OS1-006]", () => {
@@ -84,24 +84,8 @@ describe("detection of controllers that would act on the same claims", function 
       ...changes,
     });
 
-    /** The same stack, with the access inputs that its component sets unless `allowController` is true. */
-    function withCheck(stack: SmallStack, changes: Properties = {}): SmallStack {
-      return stack.withProgram(
-        stack.resources().map((resource) => ({
-          ...resource,
-          inputs: (...args) => {
-            const inputs = resource.inputs(...args);
-            if (resource.name !== "access") return inputs;
-            const objects = {
-              ...(inputs["objects"] as object),
-              conflictingDeployment: controllerDeployment,
-              ...changes,
-            };
-            return { ...inputs, objects };
-          },
-        })),
-      );
-    }
+    const allowing = "cosi.objectstorage.install({ allowController: true });";
+    const sidecarLease = `${driverName.replaceAll(".", "-")}-cosi`;
 
     for (const name of ["container-object-storage-controller", "objectstorage-controller"]) {
       it(`rejects a claim beside the Deployment ${name}`, async () => {
@@ -153,7 +137,7 @@ describe("detection of controllers that would act on the same claims", function 
         { metadata, roleRef: { kind: "Role", name: "claims" }, subjects: [{ kind: "User", name: "nobody" }] },
       );
       const lines = await printed(() =>
-        guard.create(claim({ kubernetes: newTarget(asNobody(world.cluster)) })),
+        guard.create(claim({ kubernetes: newTarget(asNobody(fixture.cluster)) })),
       );
       assert.deepEqual(lines.map((line) => /may not list (\w+)/.exec(line)?.[1]).sort(), [
         "Deployments",
@@ -169,49 +153,59 @@ describe("detection of controllers that would act on the same claims", function 
     });
 
     it("sends no grant for an access that is recreated beside the sidecar", async () => {
-      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
-      const stack = withCheck((await world.stack()).stack, { kubernetes: newTarget() });
-      assertCode((await stack.up()).message, "ControllerConflict", "sidecar");
-      assert.deepEqual(world.driver.rpcs(), ["create"]);
+      const { stack } = await fixture.stack();
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy({ targets: ["cosi:BucketAccess::rw"] }));
+      fixture.driver.forget();
+      await lease(sidecarLease);
+      const { stoppedAt, message } = await stack.up();
+      assert.equal(stoppedAt, "access");
+      assertCode(message, "ControllerConflict", "sidecar");
+      assert.deepEqual(fixture.driver.rpcs(), []);
       assertSucceeded(await stack.destroy());
     });
 
     it("keeps the key of an access that is replaced beside the sidecar, unless the program allows it", async () => {
-      const { stack } = await world.stack();
+      const { stack } = await fixture.stack();
       assertSucceeded(await stack.up());
-      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
-      const access = new Lifecycle(bucketAccessProvider);
-      const state = stack.outputs("access");
-      const replace = async (program: Properties) => {
-        beginRun();
-        await guard.check({}, claim({ namespace: stack.outputs("Secret")["namespace"], ...program }));
-        await access.diff(state, { ...state, parameters: { changed: "yes" } });
-        await access.delete(state);
-      };
-      await assert.rejects(replace({}), /\[ControllerConflict\]/);
-      assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-      await replace({ conflictingDeployment: undefined });
-      assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke"]);
+      await lease(sidecarLease);
+      stack.program = stack.program.replace('"keys-"', '"other-keys-"');
+      assertCode((await stack.up()).message, "ControllerConflict", "sidecar");
+      assert.deepEqual(fixture.driver.rpcs(), ["create", "grant"]);
+      stack.program = allowing + stack.program;
+      assertSucceeded(await stack.up());
+      assert.deepEqual(fixture.driver.rpcs(), ["create", "grant", "revoke", "grant"]);
+      assertSucceeded(await stack.destroy());
     });
 
     it("leaves an existing access unchanged, and destroys it beside controller and sidecar", async () => {
-      const before = await world.stack();
-      assertSucceeded(await before.stack.up());
-      await lease(`${driverName.replaceAll(".", "-")}-cosi`);
-      await deployment(controllerDeployment);
-      const stack = withCheck(before.stack);
+      const deployed = await fixture.stack();
+      const { stack } = deployed;
+      const { program } = stack;
+      stack.program = allowing + program;
       assertSucceeded(await stack.up());
-      assert.deepEqual(stack.outputs("access"), before.stack.outputs("access"));
+      const before = stack.outputs("access");
+      await lease(sidecarLease);
+      stack.program = program;
+      assertSucceeded(await stack.up());
+      await deployment(controllerDeployment);
+      assertSucceeded(await stack.up());
+      assert.deepEqual(stack.outputs("access"), before);
       assertSucceeded(await stack.destroy());
-      await world.assertNothingLeft({ ...before, stack });
+      await fixture.assertNothingLeft(deployed);
     });
   });
 
   describe("Rook and NooBaa [OBC-036]", () => {
-    const program = (inputs: Properties = {}) =>
-      claimProgram({ namespace, target: newTarget(), endpoint: world.driver.fake.endpoint }, "photos", {
-        inputs: { allowOperatorProvisioner: true, ...inputs },
-      });
+    let harness: ClaimHarness;
+    const served = (provisioner: string) => ({
+      storageClass: { provisioner, allowOperatorProvisioner: true },
+    });
+
+    beforeEach(async () => {
+      harness = await ClaimHarness.start({ namespace });
+    });
+    afterEach(() => harness.stop());
 
     for (const [name, suffix] of [
       ["rook-ceph-operator", "ceph.rook.io/bucket"],
@@ -219,18 +213,18 @@ describe("detection of controllers that would act on the same claims", function 
     ] as const) {
       it(`rejects a claim that ${name} serves, and accepts it with the default provisioner`, async () => {
         await deployment(name);
-        const { message } = await new SmallStack(program({ provisioner: `${namespace}.${suffix}` })).up();
+        const stack = await harness.stack("photos", served(`${namespace}.${suffix}`));
+        const { message } = await stack.up();
         assertCode(message, "ControllerConflict", "create ObjectBucketClaim", "operator");
-        assert.deepEqual(await world.cluster.client.list(objectBucketClaimKind, { namespace }), []);
-        const stack = new SmallStack(program());
-        assertSucceeded(await stack.up());
+        assert.deepEqual(await fixture.cluster.client.list(objectBucketClaimKind, { namespace }), []);
+        assertSucceeded(await stack.edit({}).up());
         assertSucceeded(await stack.destroy());
       });
     }
 
     it("only warns when the provisioner's prefix is not the operator's namespace", async () => {
       await deployment("rook-ceph-operator");
-      const stack = new SmallStack(program({ provisioner: "retired.ceph.rook.io/bucket" }));
+      const stack = await harness.stack("photos", served("retired.ceph.rook.io/bucket"));
       const result = await stack.up();
       assertSucceeded(result);
       assert.match(result.warnings.join("\n"), /Rook operator .* provisioner retired\./);
@@ -238,16 +232,20 @@ describe("detection of controllers that would act on the same claims", function 
     });
 
     it("adopts a claim beside its operator only after the StorageClass is deleted", async () => {
-      const { client } = world.cluster;
+      const { client } = fixture.cluster;
       const known = { ...rookClaim, namespace, storageClassName: namespace };
       const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
-      const bucket = await client.create(objectBucketKind, obOf({ ...known, uid: metadata.uid ?? "" }));
+      const bound = { ...known, uid: metadata.uid ?? "" };
+      await client.create(secretKind, secretOf(bound));
+      await client.create(configMapKind, configMapOf(bound));
+      const bucket = await client.create(objectBucketKind, obOf(bound));
       await client.patchStatus(objectBucketKind, bucket.metadata, { phase: "Bound" });
       await client.patchStatus(objectBucketClaimKind, metadata, { phase: "Bound" });
       await create(storageClassKind, { metadata: { name: namespace }, provisioner: "ceph.rook.io/bucket" });
       await deployment("rook-ceph-operator");
-      const inputs = { adopt: true, storageClass: null, storageClassName: namespace };
-      const stack = new SmallStack(program(inputs).filter(({ name }) => name === "claim"));
+      const stack = await harness.stack("photos", {
+        claim: { adopt: true, storageClassName: namespace, generateBucketName: undefined },
+      });
       assertCode(
         (await stack.up()).message,
         "ControllerConflict",

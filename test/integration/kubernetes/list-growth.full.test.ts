@@ -14,7 +14,7 @@ import {
 import { errorWith } from "../../support/errors";
 import { ClusterProxy } from "../../support/faults/cluster-proxy";
 import { Lifecycle } from "../../support/lifecycle";
-import { claimProgram } from "../../support/models/objectbucket/claim-program";
+import { claimInputs } from "../../support/models/objectbucket/sample-objects";
 import { installObjectBuckets } from "../../support/models/objectbucket/workflow";
 import { claimProvider } from "../../support/providers";
 import { ctx } from "../../support/run";
@@ -92,9 +92,8 @@ describe("the lists that safety checks read", function () {
     const claims = new Lifecycle(claimProvider);
 
     function create(namespace: string, name: string, bucketName: string) {
-      const place = { namespace, target: { kubeconfig: proxy.api.kubeconfig }, endpoint: "unix:///unused" };
-      const [claim] = claimProgram(place, name, { inputs: { bucketName, generateBucketName: null } });
-      return claims.create(claim?.inputs(() => ({}), String) ?? {});
+      const kubernetes = { kubeconfig: proxy.api.kubeconfig, stackId };
+      return claims.create(claimInputs(namespace, name, { kubernetes, bucketName }));
     }
 
     it("grow linearly when claims are created", async () => {

@@ -3,10 +3,10 @@ import { adoptedClaimProvider as adoptedProvider, claimProvider } from "../../..
 import { configMapKind, secretKind } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { isRecord } from "../../../../provider/util/values";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertCode } from "../../../support/errors";
+import { assertSucceeded } from "../../../support/program-stack";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
 import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import { claimProgram } from "../../../support/models/objectbucket/claim-program";
 import {
   configMapOf,
   obcOf,
@@ -15,7 +15,8 @@ import {
   secretOf,
   type RookClaim,
 } from "../../../support/models/objectbucket/rook-claim";
-import { beginRun, closeConnections } from "../../../support/run";
+import { claimInputs } from "../../../support/models/objectbucket/sample-objects";
+import { beginRun } from "../../../support/run";
 
 describe("a claim to be adopted (object bucket claims)", function () {
   this.timeout(180_000);
@@ -27,31 +28,28 @@ describe("a claim to be adopted (object bucket claims)", function () {
 
   beforeEach(async () => {
     harness = await harness.inNewNamespace();
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   it("remains with the stack that owns it, whatever this stack does", async () => {
-    const theirs = harness.stack("photos");
+    const theirs = await harness.stack("photos");
     assertSucceeded(await theirs.up());
     const before = await harness.objects("photos");
-    harness.workflow.driver.forget();
-    const ours = harness.stack("photos", {
-      inputs: { adopt: true, owner: "organization/other/test", generateBucketName: null },
+    harness.driver.forget();
+    const ours = await harness.stack("photos", {
+      claim: { adopt: true, storageClassName: theirs.name, generateBucketName: undefined },
     });
     const { stoppedAt, message } = await ours.up();
     assert.equal(stoppedAt, "claim");
-    assert.match(message, /\[AdoptionFailed\].*stack organization\/shop\/test.*pulumi state delete/);
+    assertCode(message, "AdoptionFailed", `stack organization/program/${theirs.name}`, "pulumi state delete");
     assertSucceeded(await ours.destroy());
     assert.deepEqual(await harness.objects("photos"), before);
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
     assertSucceeded(await theirs.refresh());
     assertSucceeded(await theirs.up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 
   /**
@@ -65,7 +63,7 @@ describe("a claim to be adopted (object bucket claims)", function () {
     ssl?: string,
     ofObjectBucket: Partial<RookClaim> = {},
   ): Promise<RookClaim> {
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const known = { ...rookClaim, namespace: harness.namespace, ...changes };
     const { metadata } = await client.create(objectBucketClaimKind, obcOf({ ...known, uid: "" }));
     const created = { ...known, uid: metadata.uid ?? "" };
@@ -87,7 +85,7 @@ describe("a claim to be adopted (object bucket claims)", function () {
     it(`is reached ${title}`, async () => {
       const { namespace, name, uid } = await putClaim({ port }, told);
       const { outputs } = await new Lifecycle(adoptedProvider).create({
-        kubernetes: harness.place.target,
+        kubernetes: harness.cluster.target,
         claim: { namespace, name, uid },
         objectBucketName: `obc-${namespace}-${name}`,
         secretName: name,
@@ -101,13 +99,13 @@ describe("a claim to be adopted (object bucket claims)", function () {
 
   for (const kind of [secretKind, configMapKind, objectBucketKind]) {
     it(`is not adopted while its ${kind.kind} is terminating, which is irreversible`, async () => {
-      const { client } = harness.workflow.cluster;
+      const { client } = harness.cluster;
       const { namespace, name, uid } = await putClaim({});
       const objectBucketName = `obc-${namespace}-${name}`;
       const going = kind === objectBucketKind ? { name: objectBucketName } : { namespace, name };
       await client.delete(kind, going);
       const adopted = new Lifecycle(adoptedProvider).create({
-        kubernetes: harness.place.target,
+        kubernetes: harness.cluster.target,
         claim: { namespace, name, uid },
         objectBucketName,
         secretName: name,
@@ -118,44 +116,34 @@ describe("a claim to be adopted (object bucket claims)", function () {
     });
   }
 
+  function adopt(name: string, changes: Properties): Promise<unknown> {
+    beginRun();
+    const inputs = { kubernetes: harness.cluster.target, adopt: true, ...changes };
+    return new Lifecycle(claimProvider).create(claimInputs(harness.namespace, name, inputs));
+  }
+
   for (const [what, bucketName, text] of [
     ["is being deleted", rookClaim.bucketName, /\[AdoptionFailed\].*ObjectBucket .* terminating/],
     ["is of another bucket", "another", /\[AdoptionFailed\].*bucket "another".*"photos-/],
   ] as const) {
     it(`is rejected before any state is written if its ObjectBucket ${what}`, async () => {
-      const { client } = harness.workflow.cluster;
+      const { client } = harness.cluster;
       const { name, storageClassName } = await putClaim({}, undefined, { bucketName });
       const reference = { namespace: harness.namespace, name };
       await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
       const object = { name: `obc-${harness.namespace}-${name}` };
       if (bucketName !== "another") await client.delete(objectBucketKind, object);
-      const [claim] = claimProgram(harness.place, name, { inputs: { adopt: true, storageClassName } });
-      const inputs = claim?.inputs(
-        () => ({}),
-        () => "",
-      );
-      await assert.rejects(new Lifecycle(claimProvider).create(inputs ?? {}), text);
+      await assert.rejects(adopt(name, { storageClassName }), text);
     });
   }
 
   it("warns about labels that are not applied, but not about those it already has", async () => {
     const { name, storageClassName } = await putClaim({});
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const reference = { namespace: harness.namespace, name };
     await client.patchStatus(objectBucketClaimKind, reference, { phase: "Bound" });
-    const taken = async (labels: Properties): Promise<string[]> => {
-      const inputs = { adopt: true, storageClassName, labels, annotations: { "example.com/note": "ours" } };
-      const [claim] = claimProgram(harness.place, name, { inputs });
-      beginRun();
-      return printed(() =>
-        new Lifecycle(claimProvider).create(
-          claim?.inputs(
-            () => ({}),
-            () => "",
-          ) ?? {},
-        ),
-      );
-    };
+    const taken = (labels: Properties): Promise<string[]> =>
+      printed(() => adopt(name, { storageClassName, labels, annotations: { "example.com/note": "ours" } }));
     assert.deepEqual(await taken({ team: "web" }), []);
     const [line = "", ...others] = await taken({ team: "other", tier: "gold" });
     assert.deepEqual(others, []);

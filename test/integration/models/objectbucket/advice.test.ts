@@ -1,13 +1,8 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { objectBucketNameOf, type ObjectBucketNaming } from "../../../../provider/models/objectbucket/names";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { Lifecycle } from "../../../support/lifecycle";
+import { assertSucceeded } from "../../../support/program-stack";
 import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import { claimProgram } from "../../../support/models/objectbucket/claim-program";
-import { beginRun } from "../../../support/run";
-import { claimProvider as provider } from "../../../support/providers";
 
 describe("following the advice in the errors of an ObjectBucketClaim", function () {
   this.timeout(120_000);
@@ -16,34 +11,29 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
   before(async () => {
     harness = await ClaimHarness.start();
   });
-  after(() => harness.workflow.stop());
+  after(() => harness.stop());
 
   it("binds a bucket whose name is taken, without an edit of its class", async () => {
     const taken = () => {
-      harness.workflow.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
+      harness.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
     };
-    const inputs = { bucketName: "legacy", generateBucketName: undefined };
     taken();
-    const failed = harness.stack("taken", { inputs });
-    const { message } = await failed.up();
+    const stack = await harness.stack("taken", { claim: { bucketName: "legacy" } });
+    const { message } = await stack.up();
     assertCode(message, "BucketAlreadyExists", 'set onExistingBucket to "adopt"');
     assert.doesNotMatch(message, /existingBucketId|nameAsId|StorageClass/);
-    assertSucceeded(await failed.destroy());
 
     taken();
-    const stack = harness.stack("taken", {
-      inputs: { ...inputs, takesBucket: true },
-      bucket: { nameAsId: true, deletionPolicy: "Retain" },
-    });
+    stack.edit({ claim: { bucketName: "legacy", onExistingBucket: "adopt" } });
     assertSucceeded(await stack.up());
     assert.equal((await harness.claim("taken"))?.bucketName, "legacy");
     assertSucceeded(await stack.destroy());
   });
 
   it("removes a claim whose driver cannot delete buckets, by reclaimPolicy", async () => {
-    const stack = harness.stack("stuck");
+    const stack = await harness.stack("stuck");
     assertSucceeded(await stack.up());
-    harness.workflow.driver.reject("delete", { code: status.UNIMPLEMENTED, message: "no" });
+    harness.driver.reject("delete", { code: status.UNIMPLEMENTED, message: "no" });
     assertCode(
       (await stack.destroy()).message,
       "DriverCallFailed",
@@ -52,35 +42,27 @@ describe("following the advice in the errors of an ObjectBucketClaim", function 
       "pulumi up",
     );
 
-    harness.workflow.driver.forget();
-    const edited = harness.edited(stack, "stuck", {
-      inputs: { reclaimPolicy: "Retain" },
-      bucket: { deletionPolicy: "Retain" },
-    });
-    assertSucceeded(await edited.up());
-    assertSucceeded(await edited.destroy());
-    assert.deepEqual(harness.workflow.driver.rpcs(), ["grant", "revoke"]);
+    harness.driver.forget();
+    stack.edit({ claim: { reclaimPolicy: "Retain" } });
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(harness.driver.rpcs(), ["grant", "revoke"]);
     assert.deepEqual(await harness.remainingObjects("stuck"), []);
   });
 
   it("separates two claims whose ObjectBuckets have one name, by objectBucketNaming", async () => {
-    const check = async (namespace: string, name: string, naming: ObjectBucketNaming): Promise<string> => {
-      const inputs = { objectBucketName: objectBucketNameOf({ namespace, name }, naming) };
-      const [claim] = claimProgram({ ...harness.place, namespace }, name, { inputs });
-      assert.ok(claim);
-      return (
-        await new Lifecycle(provider).check(
-          {},
-          claim.inputs(() => ({}), String),
-        )
-      ).failures.join();
-    };
-    beginRun();
-    assert.equal(await check("a-b", "c", "plain"), "");
-    assert.match(
-      await check("a", "b-c", "plain"),
-      /^\[DuplicateName\].*obc-a-b-c.*Set objectBucketNaming to "hashed"/,
+    const [claim, second] = [
+      { namespace: "a-b", name: "c" },
+      { namespace: "a", name: "b-c" },
+    ];
+    const stack = await harness.stack("first", { claim, second });
+    assertCode(
+      (await stack.preview()).message,
+      "DuplicateName",
+      /obc-a-b-c.*Set objectBucketNaming to "hashed"/,
     );
-    assert.equal(await check("a", "b-c", "hashed"), "");
+    assertSucceeded(
+      await stack.edit({ claim, second: { ...second, objectBucketNaming: "hashed" } }).preview(),
+    );
   });
 });

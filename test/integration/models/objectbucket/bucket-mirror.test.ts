@@ -4,10 +4,9 @@ import { hasAnnotation } from "../../../../provider/kubernetes/object";
 import { bucketKind } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { createProvider as secretProvider } from "../../../../provider/resources/kubernetes/app-secret";
 import { assertCode, errorWith } from "../../../support/errors";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { Lifecycle } from "../../../support/lifecycle";
 import { ClaimHarness, specOf } from "../../../support/models/objectbucket/claim-harness";
-import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
 import { bucketAccessProvider, bucketProvider } from "../../../support/providers";
 import { beginRun, closeConnections, ctx, inCurrentRun } from "../../../support/run";
 import { driverReference } from "../../../support/settings";
@@ -18,15 +17,15 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
   /** The RPC and the parameters that the driver found. */
   let reads: [string, unknown][];
 
-  const bucketObject = (name: string) => harness.workflow.cluster.client.get(bucketKind, { name });
+  const bucketObject = (name: string) => harness.cluster.client.get(bucketKind, { name });
 
-  function driverNamed(driverName: string): ClaimOptions {
-    harness.workflow.driver.name = driverName;
+  function driverNamed(driverName: string) {
+    harness.driver.name = driverName;
     return { driver: { driverName, retryBudgetSeconds: 0.05 } };
   }
 
   async function assertAllDeleted(): Promise<void> {
-    const { driver, cluster } = harness.workflow;
+    const { driver, cluster } = harness;
     assert.deepEqual([driver.liveKeys(), [...driver.buckets.keys()]], [[], []]);
     const objects = await cluster.client.list(bucketKind);
     assert.deepEqual(
@@ -39,7 +38,7 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
     beginRun();
     harness = await ClaimHarness.start();
     reads = [];
-    harness.workflow.driver.on("received", async (call) => {
+    harness.driver.on("received", async (call) => {
       if (call.rpc !== "revoke" && call.rpc !== "delete") return undefined;
       const found = await bucketObject(call.request.bucketId);
       if (found === undefined) return { code: status.INTERNAL, message: "failed to get bucket" };
@@ -51,12 +50,12 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
   afterEach(async () => {
     delete process.env["PULUMI_COSI_BUCKET_MIRROR"];
     await closeConnections();
-    await harness.workflow.stop();
+    await harness.stop();
   });
 
   for (const driverName of [ceph, "cosi.scality.com"]) {
     it(`needs no option if it is named ${driverName}`, async () => {
-      const stack = harness.stack("photos", driverNamed(driverName));
+      const stack = await harness.stack("photos", driverNamed(driverName));
       assertSucceeded(await stack.up());
       assertSucceeded(await stack.destroy());
       assert.deepEqual(reads, [
@@ -69,18 +68,18 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
 
   it("fails under another name with advice that works, without replacing the bucket", async () => {
     const options = driverNamed("other.example.com");
-    const stack = harness.stack("photos", options);
+    const stack = await harness.stack("photos", options);
     assertSucceeded(await stack.up());
     assertCode((await stack.destroy()).message, "DriverCallFailed", "bucketMirror: true");
-    const fixed = harness.edited(stack, "photos", { ...options, objects: { bucketMirror: true } });
-    assertSucceeded(await fixed.up());
-    assert.ok(!harness.workflow.driver.rpcs().includes("delete"));
-    assertSucceeded(await fixed.destroy());
+    stack.edit({ ...options, claim: { bucketMirror: true } });
+    assertSucceeded(await stack.up());
+    assert.ok(!harness.driver.rpcs().includes("delete"));
+    assertSucceeded(await stack.destroy());
     await assertAllDeleted();
   });
 
   it("gets the object through the environment variable, without an update", async () => {
-    const stack = harness.stack("photos", driverNamed("other.example.com"));
+    const stack = await harness.stack("photos", driverNamed("other.example.com"));
     assertSucceeded(await stack.up());
     assertCode((await stack.destroy()).message, "DriverCallFailed", "PULUMI_COSI_BUCKET_MIRROR=1");
     process.env["PULUMI_COSI_BUCKET_MIRROR"] = "1";
@@ -91,12 +90,12 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
   it("revokes claims that share a bucket, and leaves an existing Bucket object unchanged", async () => {
     const name = `archive-${harness.namespace}`;
     const storageClass = { reclaimPolicy: "Retain", parameters: { bucketName: name } } as const;
-    const first = harness.stack("first", { ...driverNamed(ceph), storageClass });
-    const second = harness.stack("second", { ...driverNamed(ceph), storageClass });
+    const first = await harness.stack("first", { ...driverNamed(ceph), storageClass });
+    const second = await harness.stack("second", { ...driverNamed(ceph), storageClass });
     assertSucceeded(await first.up());
     assertSucceeded(await second.up());
     assertSucceeded(await first.destroy());
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const spec = { driverName: ceph, bucketClassName: "", bucketClaim: {}, protocols: ["S3"] };
     const existing = await client.create(bucketKind, { metadata: { name }, spec });
     assertSucceeded(await second.destroy());
@@ -113,8 +112,8 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
 
     /** The state has nothing that earlier releases did not store. */
     async function create(driverName: string) {
-      const driver = driverReference(harness.place.endpoint, driverNamed(driverName).driver);
-      const { kubeconfig } = harness.workflow.cluster.target;
+      const driver = driverReference(harness.driver.fake.endpoint, driverNamed(driverName).driver);
+      const { kubeconfig } = harness.cluster.target;
       const common = { driver, logicalName: "photos", parent: `urn:pulumi:prod::shop::${resource}` };
       const { id, outputs: ofBucket } = await bucket.create({
         ...common,
@@ -169,14 +168,14 @@ describe("a fake driver that reads the Bucket object on revoke and delete", () =
       const rotated = { ...accessInputs, rotation: { trigger: 2 }, __secretTarget };
       await access.diff(ofAccess, (await access.check(ofAccess, rotated)).inputs);
       await access.create(rotated);
-      assert.equal(harness.workflow.driver.liveKeys().length, 2);
+      assert.equal(harness.driver.liveKeys().length, 2);
       await access.delete(ofAccess);
-      assert.equal(harness.workflow.driver.liveKeys().length, 1);
+      assert.equal(harness.driver.liveKeys().length, 1);
     });
   });
 
   it("points a cosi.Bucket to BucketMirror", async () => {
-    const driver = driverReference(harness.place.endpoint, driverNamed(ceph).driver);
+    const driver = driverReference(harness.driver.fake.endpoint, driverNamed(ceph).driver);
     const bucket = new Lifecycle(bucketProvider);
     const { outputs } = await bucket.create({ driver, logicalName: "photos", deletionPolicy: "Delete" });
     beginRun();

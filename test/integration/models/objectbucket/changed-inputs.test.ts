@@ -4,19 +4,13 @@ import { readClaimId } from "../../../../provider/models/objectbucket/claim-stat
 import { objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
-import { beginRun, closeConnections } from "../../../support/run";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ClaimHarness, type ClaimOptions } from "../../../support/models/objectbucket/claim-harness";
 
 const name = "photos";
 
 describe("changing the inputs of an existing claim (object bucket claims)", function () {
   this.timeout(300_000);
-  before(() => {
-    // The mask is process-wide, and earlier files in the batch register ordinary words as secrets.
-    beginRun();
-  });
   let harness: ClaimHarness;
 
   before(async () => {
@@ -25,38 +19,33 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
 
   beforeEach(async () => {
     harness = await harness.inNewNamespace();
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   const lastError = async (): Promise<string> =>
     (await harness.claimObject(name))?.metadata.annotations?.["pulumi-cosi/last-error"] ?? "";
 
   describe("bucket settings", () => {
     const resent = (maxObjects: string): ClaimOptions => ({
-      inputs: { additionalConfig: { maxObjects }, configChange: "resend" },
-      bucket: { parametersChange: "resend" },
+      claim: { additionalConfig: { maxObjects }, configChange: "resend" },
     });
 
     it("are rejected if they change while the claim does not, and nothing is revoked [OBC-076]", async () => {
       const retained = { storageClass: { reclaimPolicy: "Retain" as const } };
-      const stack = harness.stack(name, retained);
+      const stack = await harness.stack(name, retained);
       assertSucceeded(await stack.up());
       const before = await harness.objects(name);
-      const keys = harness.workflow.driver.liveKeys();
-      harness.workflow.driver.forget();
-      // The driver parameter that corresponds to emptyOnDelete.
-      const emptied = { ...retained, bucket: { parameters: { tier: "gold", emptyOnDelete: "true" } } };
-      const { stoppedAt, message } = await harness.edited(stack, name, emptied).up();
+      const keys = harness.driver.liveKeys();
+      harness.driver.forget();
+      const emptied = { ...retained, claim: { emptyOnDelete: true } };
+      const { stoppedAt, message } = await stack.edit(emptied).up();
       assert.equal(stoppedAt, "bucket");
       assert.match(message, /\[ImmutableParameters\].*Revert/);
-      assertSucceeded(await harness.edited(stack, name, retained).up());
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
-      assert.deepEqual(harness.workflow.driver.liveKeys(), keys);
+      assertSucceeded(await stack.edit(retained).up());
+      assert.deepEqual(harness.driver.rpcs(), []);
+      assert.deepEqual(harness.driver.liveKeys(), keys);
       assert.deepEqual(await harness.objects(name), before);
     });
 
@@ -65,35 +54,35 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
         const Rules = [{ ID: "tmp", Status: "Enabled", Filter, Expiration: { Days: 1 } }];
         const additionalConfig = { bucketLifecycle: JSON.stringify({ Rules }) };
         return {
-          inputs: { additionalConfig, allowedAdditionalConfig: ["bucketLifecycle"], configChange: "resend" },
-          bucket: { parametersChange: "resend" },
+          storageClass: { allowedAdditionalConfig: ["bucketLifecycle"] },
+          claim: { additionalConfig, configChange: "resend" },
         };
       };
-      const stack = harness.stack(name, expiring({ Prefix: "tmp/" }));
+      const stack = await harness.stack(name, expiring({ Prefix: "tmp/" }));
       assertSucceeded(await stack.up());
       const before = await harness.objects(name);
-      harness.workflow.driver.forget();
-      assertCode((await harness.edited(stack, name, expiring({})).up()).message, "DataProtected", "Rules[0]");
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      harness.driver.forget();
+      assertCode((await stack.edit(expiring({})).up()).message, "DataProtected", "Rules[0]");
+      assert.deepEqual(harness.driver.rpcs(), []);
       assert.deepEqual(await harness.objects(name), before);
     });
 
     it("are rejected without configChange, even after the driver rejected a resend [OBC-076]", async () => {
-      const stack = harness.stack(name, resent("10"));
+      const stack = await harness.stack(name, resent("10"));
       assertSucceeded(await stack.up());
-      const edited = harness.edited(stack, name, resent("20"));
-      assertCode((await edited.up()).message, "BucketAlreadyExists", "ALREADY_EXISTS");
-      harness.workflow.driver.forget();
-      const silent = { inputs: { additionalConfig: { maxObjects: "20" } } };
-      const { stoppedAt, message } = await harness.edited(edited, name, silent).up();
+      stack.edit(resent("20"));
+      assertCode((await stack.up()).message, "BucketAlreadyExists", "ALREADY_EXISTS");
+      harness.driver.forget();
+      const silent = { claim: { additionalConfig: { maxObjects: "20" } } };
+      const { stoppedAt, message } = await stack.edit(silent).up();
       assert.equal(stoppedAt, "bucket");
       assert.match(message, /\[ImmutableParameters\].*configChange "resend"/);
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      assert.deepEqual(harness.driver.rpcs(), []);
     });
 
     it("are resent with their old values if it is unknown whether the driver applied the new ones [OBC-076]", async () => {
-      const { driver } = harness.workflow;
-      const stack = harness.stack(name, resent("10"));
+      const { driver } = harness;
+      const stack = await harness.stack(name, resent("10"));
       assertSucceeded(await stack.up());
       const { bucket } = readClaimId(stack.id("claim"));
       // A driver that accepts changed settings, but whose first response is lost.
@@ -103,82 +92,114 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
         driver.buckets.set(bucket, { name: bucket, parameters: call.request.parameters });
         return Promise.resolve(isLost ? { code: status.INTERNAL, message: "lost" } : undefined);
       });
-      const edited = harness.edited(stack, name, resent("20"));
-      const { stoppedAt, message } = await edited.up();
+      stack.edit(resent("20"));
+      const { stoppedAt, message } = await stack.up();
       assert.equal(stoppedAt, "bucket");
       assertCode(message, "DriverCallFailed", "lost", "send them again");
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "20");
       isLost = false;
       driver.forget();
-      const reverted = harness.edited(edited, name, resent("10"));
-      assertSucceeded(await reverted.up());
-      assertSucceeded(await reverted.up());
+      stack.edit(resent("10"));
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.up());
       off();
       assert.deepEqual(driver.rpcs(), ["create"]);
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "10");
     });
 
     it("cannot change while the bucket's create is unconfirmed", async () => {
-      const { driver } = harness.workflow;
-      const stack = harness.stack(name, resent("10"));
+      const { driver } = harness;
+      const stack = await harness.stack(name, resent("10"));
       const off = driver.on("done", ({ rpc }) =>
         Promise.resolve(rpc === "create" ? { code: status.INTERNAL, message: "lost" } : undefined),
       );
       assert.equal((await stack.up()).stoppedAt, "bucket");
       off();
       driver.forget();
-      const edited = harness.edited(stack, name, resent("20"));
-      const { stoppedAt, message } = await edited.up();
+      stack.edit(resent("20"));
+      const { stoppedAt, message } = await stack.up();
       assert.equal(stoppedAt, "bucket");
       assert.match(message, /unconfirmed create/);
       assert.notEqual((await harness.claim(name))?.phase, "Bound");
-      assertSucceeded(await harness.edited(edited, name, resent("10")).up());
+      assertSucceeded(await stack.edit(resent("10")).up());
       const { bucket } = readClaimId(stack.id("claim"));
       assert.equal(driver.buckets.get(bucket)?.parameters.get("maxObjects"), "10");
     });
 
     it("and revokes that the driver rejects are recorded on the claim, each with its reason [OBC-099]", async () => {
-      const { driver } = harness.workflow;
-      const stack = harness.stack(name, resent("10"));
+      const { driver } = harness;
+      const stack = await harness.stack(name, resent("10"));
       assertSucceeded(await stack.up());
-      const edited = harness.edited(stack, name, resent("20"));
-      assert.equal((await edited.up()).stoppedAt, "bucket");
+      stack.edit(resent("20"));
+      assert.equal((await stack.up()).stoppedAt, "bucket");
       assert.match(await lastError(), /has other parameters.*\nDriverCreateBucket: ALREADY_EXISTS/);
       driver.reject("revoke", { code: status.INVALID_ARGUMENT, message: "no revoke" });
-      assert.equal((await edited.destroy()).stoppedAt, "access");
+      assert.equal((await stack.destroy()).stoppedAt, "access");
       assert.match(await lastError(), /no revoke.*\nDriverRevokeBucketAccess: INVALID_ARGUMENT/);
-      assertSucceeded(await edited.destroy());
+      assertSucceeded(await stack.destroy());
     });
   });
 
-  it("keeps the bucket if the program sets its current name", async () => {
-    const stack = harness.stack(name);
+  it("keeps the bucket if the program sets its current name, or unsets it again [OBC-077]", async () => {
+    const stack = await harness.stack(name);
     assertSucceeded(await stack.up());
     const { bucket } = readClaimId(stack.id("claim"));
-    harness.workflow.driver.forget();
-    const given = { bucketName: bucket, generateBucketName: null };
-    const named = harness.edited(stack, name, { inputs: given });
-    assertSucceeded(await named.up());
-    assertSucceeded(await harness.edited(named, name, {}).up());
-    const labelled = harness.edited(named, name, { inputs: { ...given, labels: { team: "other" } } });
-    assertSucceeded(await labelled.up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    harness.driver.forget();
+    const given = { bucketName: bucket };
+    stack.edit({ claim: given });
+    assertSucceeded(await stack.up());
+    assertSucceeded(await stack.edit({}).up());
+    stack.edit({ claim: { ...given, labels: { team: "other" } } });
+    assertSucceeded(await stack.up());
+    assert.deepEqual(harness.driver.rpcs(), []);
     assert.equal((await harness.claim(name))?.bucketName, bucket);
+  });
+
+  it("shows no diff for another spelling of the same settings [OBC-080]", async () => {
+    const storageClass = { allowedAdditionalConfig: ["bucketPolicy", "maxSize"] };
+    const policy = {
+      Version: "2012-10-17",
+      Statement: [{ Effect: "Allow", Principal: "*", Action: ["s3:GetObject"], Resource: "*" }],
+    };
+    const reordered = `{ "Statement": [ {"Resource": "*", "Action": "s3:GetObject", "Principal": "*", "Effect": "Allow"} ],\n "Version": "2012-10-17" }`;
+    const stack = await harness.stack(name, {
+      storageClass,
+      claim: {
+        additionalConfig: { bucketPolicy: JSON.stringify(policy), maxSize: "2000000000" },
+      },
+    });
+    assertSucceeded(await stack.up());
+    harness.driver.forget();
+    stack.edit({
+      storageClass,
+      claim: { additionalConfig: { maxSize: "2G", bucketPolicy: reordered } },
+    });
+    // The fault would fail the first create, update or delete.
+    assertSucceeded(await stack.up({ stepFault: { at: 1 } }));
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 
   it("changes nothing if the class allows less than the claim already has", async () => {
     const policy = { additionalConfig: { bucketPolicy: '{"Version":"2012-10-17"}' } };
-    const stack = harness.stack(name, { inputs: { ...policy, allowedAdditionalConfig: ["bucketPolicy"] } });
+    const stack = await harness.stack(name, {
+      claim: policy,
+      storageClass: { allowedAdditionalConfig: ["bucketPolicy"] },
+    });
     assertSucceeded(await stack.up());
-    harness.workflow.driver.forget();
-    const less = { inputs: { ...policy, allowedAdditionalConfig: ["maxSize"], labels: { team: "other" } } };
-    assertSucceeded(await harness.edited(stack, name, less).up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    harness.driver.forget();
+    const less = {
+      claim: { ...policy, labels: { team: "other" } },
+      storageClass: { allowedAdditionalConfig: ["maxSize"] },
+    };
+    assertSucceeded(await stack.edit(less).up());
+    assert.deepEqual(harness.driver.rpcs(), []);
     assert.equal((await harness.claimObject(name))?.metadata.labels?.["team"], "other");
   });
 
   it("removes an annotation from all four objects when the program omits it [OBC-058]", async () => {
-    const stack = harness.stack(name, { inputs: { annotations: { note: "of the user", cost: "4711" } } });
+    const stack = await harness.stack(name, {
+      claim: { annotations: { note: "of the user", cost: "4711" } },
+    });
     assertSucceeded(await stack.up());
     const noted = async (): Promise<unknown[]> =>
       Object.values(await harness.objects(name)).map((object) => [
@@ -186,34 +207,34 @@ describe("changing the inputs of an existing claim (object bucket claims)", func
         object?.metadata.annotations?.["cost"],
       ]);
     assert.deepEqual(await noted(), Array(4).fill(["of the user", "4711"]));
-    assertSucceeded(await harness.edited(stack, name, {}).up());
+    assertSucceeded(await stack.edit({}).up());
     assert.deepEqual(await noted(), Array(4).fill(["of the user", undefined]));
   });
 
   describe("an ObjectBucket without its claimRef", () => {
     const strip = () =>
-      harness.workflow.cluster.client.patch(
+      harness.cluster.client.patch(
         objectBucketKind,
         { name: objectBucketNameOf({ namespace: harness.namespace, name }) },
         { spec: { claimRef: null } },
       );
 
     it("is reported on refresh and repaired by the next up [OBC-081]", async () => {
-      const stack = harness.stack(name);
+      const stack = await harness.stack(name);
       assertSucceeded(await stack.up());
       const before = (await harness.objectBucketObject(name))?.["spec"];
-      harness.workflow.driver.forget();
+      harness.driver.forget();
       await strip();
       const refreshed = await stack.refresh();
       assertSucceeded(refreshed);
       assert.match(refreshed.warnings.join("\n"), /spec\.claimRef was changed/);
       assertSucceeded(await stack.up());
       assert.deepEqual((await harness.objectBucketObject(name))?.["spec"], before);
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      assert.deepEqual(harness.driver.rpcs(), []);
     });
 
     it("is still deleted with its claim", async () => {
-      const stack = harness.stack(name);
+      const stack = await harness.stack(name);
       assertSucceeded(await stack.up());
       await strip();
       assertSucceeded(await stack.destroy());

@@ -2,17 +2,20 @@ import assert from "node:assert/strict";
 import { configMapKind, secretKind, type KubernetesKind } from "../../../../provider/kubernetes/object";
 import { objectBucketClaimKind, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
+import type { Properties } from "../../../support/lifecycle";
 import { answers } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
-import { closeConnections } from "../../../support/run";
+import { assertSucceeded } from "../../../support/program-stack";
+import {
+  ClaimHarness,
+  type ClaimOptions,
+  type ClaimProgram,
+} from "../../../support/models/objectbucket/claim-harness";
 
 describe("external changes and program edits to a claim (object bucket claims)", function () {
   this.timeout(180_000);
   let harness: ClaimHarness;
-  let stack: SmallStack;
+  let stack: ClaimProgram;
   const name = "photos";
 
   before(async () => {
@@ -21,35 +24,30 @@ describe("external changes and program edits to a claim (object bucket claims)",
 
   beforeEach(async () => {
     harness = await harness.inNewNamespace();
-    stack = harness.stack(name);
+    stack = await harness.stack(name);
     assertSucceeded(await stack.up());
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   const patch = (kind: KubernetesKind, change: object) =>
-    harness.workflow.cluster.client.patch(kind, { namespace: harness.namespace, name }, change);
+    harness.cluster.client.patch(kind, { namespace: harness.namespace, name }, change);
   const objectBucketReference = () => ({ name: objectBucketNameOf({ namespace: harness.namespace, name }) });
   const patchObjectBucket = (change: object) =>
-    harness.workflow.cluster.client.patch(objectBucketKind, objectBucketReference(), change);
+    harness.cluster.client.patch(objectBucketKind, objectBucketReference(), change);
   const without = (names: readonly string[]): string[] =>
     ["claim", "objectBucket", "secret", "configMap"].filter((kind) => !names.includes(kind));
   /** Runs `up` after a refresh, expecting no driver calls. */
   const repaired = async (): Promise<void> => {
     assertSucceeded(await stack.refresh());
     assertSucceeded(await stack.up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   };
 
-  it("repeats no calls, regardless of the command or where the state is read [OBC-062]", async () => {
+  it("repeats no calls in an up, with or without a refresh [OBC-062]", async () => {
     assertSucceeded(await stack.up());
     await repaired();
-    assertSucceeded(await harness.edited(stack, name, {}).up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
   });
 
   it("reports edited objects on refresh and restores them from the state alone [OBC-081]", async () => {
@@ -67,7 +65,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
       spec: { endpoint: { bucketHost: "elsewhere" } },
       metadata: { finalizers: [] },
     });
-    await harness.workflow.cluster.client.patchStatus(
+    await harness.cluster.client.patchStatus(
       objectBucketClaimKind,
       { namespace: harness.namespace, name },
       { phase: "Failed" },
@@ -96,7 +94,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
   });
 
   it("restores a force-deleted ObjectBucket, Secret and ConfigMap [OBC-081]", async () => {
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const before = await harness.objects(name);
     for (const kind of [secretKind, configMapKind]) {
       await patch(kind, { metadata: { finalizers: [] } });
@@ -120,7 +118,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
   it("keeps a terminating Secret and ConfigMap readable, and recreates them with the same content [OBC-045]", async () => {
     const before = await harness.objects(name);
     for (const kind of [secretKind, configMapKind]) {
-      await harness.workflow.cluster.client.delete(kind, { namespace: harness.namespace, name });
+      await harness.cluster.client.delete(kind, { namespace: harness.namespace, name });
     }
     for (const kind of ["secret", "configMap"]) {
       const held = (await harness.objects(name))[kind];
@@ -139,7 +137,7 @@ describe("external changes and program edits to a claim (object bucket claims)",
     const before = await harness.claim(name);
     const { secret } = await harness.objects(name);
     await patch(objectBucketClaimKind, { metadata: { finalizers: [] } });
-    await harness.workflow.cluster.client.delete(objectBucketClaimKind, {
+    await harness.cluster.client.delete(objectBucketClaimKind, {
       namespace: harness.namespace,
       name,
     });
@@ -154,12 +152,12 @@ describe("external changes and program edits to a claim (object bucket claims)",
       kept?.metadata.ownerReferences?.map(({ uid }) => uid),
       [after.uid],
     );
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 
   it("never deletes the bucket of a manually deleted claim, and explains how to proceed [OBC-092]", async () => {
-    const { driver } = harness.workflow;
-    await harness.workflow.cluster.client.delete(objectBucketClaimKind, {
+    const { driver } = harness;
+    await harness.cluster.client.delete(objectBucketClaimKind, {
       namespace: harness.namespace,
       name,
     });
@@ -176,59 +174,31 @@ describe("external changes and program edits to a claim (object bucket claims)",
     assert.deepEqual(await harness.remainingObjects(name), []);
   });
 
-  it("shows no diff for another spelling of the same settings [OBC-080]", async () => {
-    const allowed = { allowedAdditionalConfig: ["bucketPolicy", "maxSize"] };
-    const policy = {
-      Version: "2012-10-17",
-      Statement: [{ Effect: "Allow", Principal: "*", Action: ["s3:GetObject"], Resource: "*" }],
-    };
-    const reordered = `{ "Statement": [ {"Resource": "*", "Action": "s3:GetObject", "Principal": "*", "Effect": "Allow"} ],\n "Version": "2012-10-17" }`;
-    const other = harness.stack("spelled", {
-      inputs: {
-        ...allowed,
-        additionalConfig: { bucketPolicy: JSON.stringify(policy), maxSize: "2000000000" },
-      },
-    });
-    assertSucceeded(await other.up());
-    harness.workflow.driver.forget();
-    const before = JSON.stringify([...other.state()]);
-    const edited = harness.edited(other, "spelled", {
-      inputs: { ...allowed, additionalConfig: { maxSize: "2G", bucketPolicy: reordered } },
-    });
-    assertSucceeded(await edited.up());
-    assert.equal(JSON.stringify([...edited.state()]), before);
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
-  });
-
   describe("an edit of additionalConfig", () => {
-    const config = (maxObjects: string, more: ClaimOptions = {}): ClaimOptions => ({
-      ...more,
-      inputs: { additionalConfig: { maxObjects }, ...more.inputs },
+    const config = (maxObjects: string, more: Properties = {}): ClaimOptions => ({
+      claim: { additionalConfig: { maxObjects }, ...more },
     });
 
-    it("is rejected unless the program specifies how to apply it [OBC-076]", async () => {
-      const edited = harness.edited(stack, name, config("10"));
-      const { message, stoppedAt } = await edited.up();
+    it("is rejected unless the program specifies how to apply it, and replaces the claim on request [OBC-076]", async () => {
+      const { driver } = harness;
+      const { message, stoppedAt } = await stack.edit(config("10")).up();
       assert.equal(stoppedAt, "claim");
       assertCode(message, "ClaimImmutable", "additionalConfig", '"resend"', '"replace"');
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
-    });
-
-    it("replaces the claim on request [OBC-076]", async () => {
-      const { message } = await harness
-        .edited(stack, name, config("10", { inputs: { configChange: "replace" } }))
-        .up();
-      assert.match(message, /claim would be replaced because of additionalConfig/);
+      assert.deepEqual(driver.rpcs(), []);
+      const { uid } = (await harness.claim(name)) ?? assert.fail();
+      assertSucceeded(await stack.edit({ claim: { protectData: false } }).up());
+      assertSucceeded(await stack.edit(config("10", { configChange: "replace", protectData: false })).up());
+      assert.deepEqual(driver.rpcs(), ["revoke", "delete", "create", "grant"]);
+      assert.notEqual((await harness.claim(name))?.uid, uid);
     });
 
     it("is sent by repeating the create on request, keeping the account and keys [OBC-076]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const bucket = (await harness.claim(name))?.bucketName ?? "";
       const secret = await harness.secret(name);
       driver.reject("create", answers.created(bucket));
-      const resend = { inputs: { configChange: "resend" }, bucket: { parametersChange: "resend" } };
-      const edited = harness.edited(stack, name, config("10", resend));
-      assertSucceeded(await edited.up());
+      stack.edit(config("10", { configChange: "resend" }));
+      assertSucceeded(await stack.up());
       assert.deepEqual(driver.rpcs(), ["create"]);
       const [create] = driver.requests().create;
       assert.equal(create?.name, bucket);
@@ -242,82 +212,59 @@ describe("external changes and program edits to a claim (object bucket claims)",
       assert.deepEqual((await harness.secret(name))?.["data"], secret?.["data"]);
       assert.equal((await harness.secret(name))?.metadata.resourceVersion, secret?.metadata.resourceVersion);
       assert.deepEqual((await harness.claim(name))?.additionalConfig, { maxObjects: "10" });
-      assertSucceeded(await edited.up());
+      assertSucceeded(await stack.up());
       assert.deepEqual(driver.rpcs(), ["create"]);
     });
 
     it("is resent by the next up if the driver did not accept it [OBC-076]", async () => {
-      const { driver } = harness.workflow;
-      const resend = { inputs: { configChange: "resend" }, bucket: { parametersChange: "resend" } };
-      const edited = harness.edited(stack, name, config("10", resend));
-      const { stoppedAt, message } = await edited.up();
+      const { driver } = harness;
+      stack.edit(config("10", { configChange: "resend" }));
+      const { stoppedAt, message } = await stack.up();
       assert.equal(stoppedAt, "bucket");
       assertCode(message, "BucketAlreadyExists", "ALREADY_EXISTS", "send them again");
       driver.reject("create", answers.created((await harness.claim(name))?.bucketName ?? ""));
-      assertSucceeded(await edited.up());
+      assertSucceeded(await stack.up());
       assert.deepEqual(driver.rpcs(), ["create", "create"]);
     });
   });
 
-  it("sends no calls when bucketName is set to the current name or unset again [OBC-077]", async () => {
-    const bucketName = (await harness.claim(name))?.bucketName ?? "";
-    const given = harness.edited(stack, name, { inputs: { bucketName, labels: { team: "two" } } });
-    assertSucceeded(await given.up());
-    const back = harness.edited(given, name, { inputs: { labels: { team: "three" } } });
-    assertSucceeded(await back.up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
-  });
-
-  it("sends no settings to an adopted bucket [OBC-064]", async () => {
-    const bucketName = `taken-${harness.namespace}`;
-    const taken = { takesBucket: true, bucketName, generateBucketName: null };
-    const adopting = harness.stack("taker", { inputs: taken });
-    assertSucceeded(await adopting.up());
-    harness.workflow.driver.forget();
-    const inputs = { ...taken, additionalConfig: { maxObjects: "10" }, configChange: "resend" };
-    const { message } = await harness.edited(adopting, "taker", { inputs }).up();
-    assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
-    assertSucceeded(await adopting.destroy());
-  });
-
   it("replaces the claim if its class, bucket name or namespace changes, but not its prefix [OBC-077]", async () => {
     const replaced = async (options: ClaimOptions, by: string): Promise<void> => {
-      const { message } = await harness.edited(stack, name, options).up();
-      assert.match(message, new RegExp(`claim would be replaced because of ${by}`));
+      const { message } = await stack.edit(options).preview();
+      assertCode(message, "DataProtected", `because of ${by}`);
     };
-    await replaced({ storageClass: { name: "other" } }, "storageClassName");
-    await replaced({ inputs: { bucketName: "another-name", generateBucketName: null } }, "bucketName");
-    await replaced({ inputs: { namespace: "elsewhere" } }, "namespace");
-    const before = JSON.stringify([...stack.state()]);
-    const prefixed = harness.edited(stack, name, { inputs: { generateBucketName: "another" } });
-    assertSucceeded(await prefixed.up());
-    assert.equal(JSON.stringify([...prefixed.state()]), before);
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    await replaced({ claim: { bucketName: "another-name" } }, "bucketName");
+    await replaced({ claim: { namespace: "elsewhere" } }, "namespace");
+    await replaced({ storageClass: { name: `other-${harness.namespace}` } }, "storageClassName");
+    const before = await harness.objects(name);
+    stack.edit({ claim: { generateBucketName: "another" } });
+    assertSucceeded(await stack.up());
+    assert.deepEqual(await harness.objects(name), before);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 
   it("keeps the class parameters from when the claim was created [OBC-039] [OBC-088]", async () => {
-    const edited = harness.edited(stack, name, {
+    stack.edit({
       storageClass: { parameters: { tier: "iron" } },
     });
-    assertSucceeded(await edited.up());
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
-    assertSucceeded(await edited.destroy());
-    assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
-    const [deleted] = harness.workflow.driver.requests().delete;
+    assertSucceeded(await stack.up());
+    assert.deepEqual(harness.driver.rpcs(), []);
+    assertSucceeded(await stack.destroy());
+    assert.deepEqual(harness.driver.rpcs(), ["revoke", "delete"]);
+    const [deleted] = harness.driver.requests().delete;
     assert.deepEqual(deleted?.deleteContext, new Map([["tier", "gold"]]));
   });
 
   it("updates labels and annotations in place [OBC-058]", async () => {
-    const edited = harness.edited(stack, name, {
-      inputs: { labels: { cost: "low" }, annotations: { note: "new" } },
+    stack.edit({
+      claim: { labels: { cost: "low" }, annotations: { note: "new" } },
     });
-    assertSucceeded(await edited.up());
+    assertSucceeded(await stack.up());
     const { labels = {}, annotations = {} } = (await harness.claimObject(name))?.metadata ?? {};
     assert.equal(labels["cost"], "low");
     assert.equal(labels["team"], undefined);
     assert.equal(annotations["note"], "new");
     assert.deepEqual((await harness.objectBucketObject(name))?.metadata.labels?.["cost"], "low");
-    assert.deepEqual(harness.workflow.driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 });

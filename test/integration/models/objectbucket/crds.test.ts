@@ -6,6 +6,7 @@ import {
   namespaceKind,
   type KubernetesKind,
 } from "../../../../provider/kubernetes/object";
+import { crds } from "../../../../provider/models/objectbucket/crds";
 import {
   group,
   modelName,
@@ -15,7 +16,8 @@ import {
 import { ApiServer } from "../../../../tools/local/api-server";
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
-import { Lifecycle } from "../../../support/lifecycle";
+import { errorWith } from "../../../support/errors";
+import { Lifecycle, type Properties } from "../../../support/lifecycle";
 import { owner } from "../../../support/models/objectstorage/objects";
 import { claimSpec, objectBucketSpec } from "../../../support/models/objectbucket/sample-objects";
 import { ctx } from "../../../support/run";
@@ -25,13 +27,29 @@ describe("the CRDs of objectbucket.io/v1alpha1", function () {
   this.timeout(180_000);
   let plane: ControlPlane;
   let client: KubernetesClient;
+  let installation: Properties;
+  const installer = new Lifecycle(provider);
+  const [claims, buckets] = ["objectbucketclaims.objectbucket.io", "objectbuckets.objectbucket.io"];
+
+  const inputs = (changes: Properties = {}): Properties => ({
+    kubernetes: { kubeconfig: plane.kubeconfig },
+    model: modelName,
+    owner,
+    ...changes,
+  });
+  /** Only the name and UID of the existing CRDs, because their status changes asynchronously. */
+  const present = async (): Promise<[name: string, uid: string][]> =>
+    (await client.list(customResourceDefinitionKind))
+      .map(({ metadata }): [string, string] => [metadata.name, metadata.uid ?? ""])
+      .sort();
+  const crdNames = async (): Promise<string[]> => (await present()).map(([name]) => name);
 
   // Uses a dedicated server, because other tests may install conflicting CRDs on the shared one.
   before(async () => {
     plane = await startControlPlane({ controllerManager: false });
     client = await ctx.clusters.connect({ kubeconfig: plane.kubeconfig });
-    const kubernetes = { kubeconfig: plane.kubeconfig };
-    await new Lifecycle(provider).create({ kubernetes, model: modelName, owner });
+    assert.deepEqual(await crdNames(), []);
+    ({ outputs: installation } = await installer.create(inputs()));
   });
 
   after(async () => {
@@ -183,4 +201,41 @@ describe("the CRDs of objectbucket.io/v1alpha1", function () {
       await assert.rejects(accepts(kind, object), message);
     });
   }
+
+  // These tests come last, because they delete the CRDs.
+  describe("on destroy [OBC-013]", () => {
+    it("are retained by default", async () => {
+      const before = await present();
+      assert.deepEqual(await crdNames(), [claims, buckets]);
+      await installer.delete(installation);
+      assert.deepEqual(await present(), before);
+    });
+
+    it("are deleted with removeCrds unless a foreign claim exists, which is reported", async () => {
+      for (const kind of [objectBucketClaimKind, objectBucketKind])
+        for (const { metadata } of await client.list(kind)) await client.delete(kind, metadata);
+      const outputs = await installer.update(installation, inputs({ removeCrds: true }));
+      const foreign = claim("of-others", { storageClassName: "theirs" });
+      await client.create(objectBucketClaimKind, foreign);
+      await assert.rejects(
+        installer.delete(outputs),
+        errorWith("ObjectConflict", "removeCrds", "ObjectBucketClaim default/of-others"),
+      );
+      assert.deepEqual(await crdNames(), [claims, buckets]);
+      await client.delete(objectBucketClaimKind, foreign.metadata);
+      await installer.delete(outputs);
+      assert.deepEqual(await crdNames(), []);
+    });
+
+    it("are deleted with removeCrds only if this stack created them", async () => {
+      const theirs = crds.find(({ metadata }) => metadata.name === claims);
+      assert.ok(theirs !== undefined);
+      await client.create(customResourceDefinitionKind, theirs);
+      const before = await present();
+      const { outputs } = await installer.create(inputs({ removeCrds: true }));
+      assert.deepEqual(await crdNames(), [claims, buckets]);
+      await installer.delete(outputs);
+      assert.deepEqual(await present(), before);
+    });
+  });
 });

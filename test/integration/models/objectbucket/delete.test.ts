@@ -5,10 +5,12 @@ import { objectBucketKind, storageClassKind } from "../../../../provider/models/
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
 import { readClaim } from "../../../../provider/models/objectbucket/records";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
-import { closeConnections } from "../../../support/run";
+import { assertSucceeded } from "../../../support/program-stack";
+import {
+  ClaimHarness,
+  type ClaimOptions,
+  type ClaimProgram,
+} from "../../../support/models/objectbucket/claim-harness";
 
 const quick = { connectTimeoutSeconds: 1, callTimeoutSeconds: 1, retryBudgetSeconds: 1 };
 
@@ -21,18 +23,15 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   beforeEach(() => {
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
-  async function deploy(name: string, options: ClaimOptions = {}): Promise<SmallStack> {
-    const stack = harness.stack(name, { driver: quick, ...options });
+  async function deploy(name: string, options: ClaimOptions = {}): Promise<ClaimProgram> {
+    const stack = await harness.stack(name, { driver: quick, ...options });
     assertSucceeded(await stack.up());
-    harness.workflow.driver.forget();
+    harness.driver.forget();
     return stack;
   }
 
@@ -51,7 +50,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
 
   describe("when the revoke fails", () => {
     it("keeps the remaining objects, and an up restores the rest without a call [OBC-085]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const stack = await deploy("down");
       const before = await harness.objects("down");
       driver.fake.kill();
@@ -72,18 +71,8 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       assert.deepEqual(await harness.remainingObjects("down"), []);
     });
 
-    it("resumes in the next destroy [OBC-085]", async () => {
-      const stack = await deploy("again");
-      harness.workflow.driver.fake.kill();
-      assert.equal((await stack.destroy()).stoppedAt, "access");
-      await harness.workflow.driver.fake.start();
-      assertSucceeded(await stack.destroy());
-      assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
-      assert.deepEqual(await harness.remainingObjects("again"), []);
-    });
-
     it("fails on NOT_FOUND, unless the program allows it or there was an earlier attempt [OBC-091]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const notFound = { code: status.NOT_FOUND, message: "no such account" };
       const strict = await deploy("strict");
       driver.reject("revoke", notFound);
@@ -91,7 +80,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       assertCode(stopped.message, "RevokeNotFound", "NOT_FOUND", "revokeNotFound");
       assertSucceeded(await strict.destroy());
 
-      const lax = await deploy("lax", { access: { revokeNotFound: "ignore" } });
+      const lax = await deploy("lax", { claim: { revokeNotFound: "ignore" } });
       driver.reject("revoke", notFound);
       const ignored = await lax.destroy();
       assertSucceeded(ignored);
@@ -107,7 +96,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
 
   describe("when the delete fails", () => {
     it("reports FAILED_PRECONDITION with the bucket name, and an up restores everything with one grant [OBC-085] [OBC-089]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const stack = await deploy("full");
       const bucket = (await harness.claim("full"))?.bucketName ?? "";
       driver.reject("delete", { code: status.FAILED_PRECONDITION, message: "it is not empty" });
@@ -128,14 +117,14 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     });
 
     it("treats NOT_FOUND as success, with a warning [OBC-090]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const stack = await deploy("vanished");
-      await harness.workflow.cluster.client.patch(
+      await harness.cluster.client.patch(
         secretKind,
         { namespace: harness.namespace, name: "vanished" },
         { metadata: { finalizers: [] } },
       );
-      await harness.workflow.cluster.client.delete(secretKind, {
+      await harness.cluster.client.delete(secretKind, {
         namespace: harness.namespace,
         name: "vanished",
       });
@@ -148,7 +137,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   it("cleans up from the state if the ObjectBucket is missing or lost its policy [OBC-117]", async () => {
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const nameOf = (name: string) => ({ name: objectBucketNameOf({ namespace: harness.namespace, name }) });
     const stripped = await deploy("stripped");
     await client.patch(objectBucketKind, nameOf("stripped"), { spec: { reclaimPolicy: null } });
@@ -157,12 +146,12 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     await client.patch(objectBucketKind, nameOf("lost"), { metadata: { finalizers: [] } });
     await client.delete(objectBucketKind, nameOf("lost"));
     assertSucceeded(await lost.destroy());
-    assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
+    assert.deepEqual(harness.driver.rpcs(), ["revoke", "delete"]);
     for (const name of ["stripped", "lost"]) assert.deepEqual(await harness.remainingObjects(name), []);
   });
 
   it("cleans up from the state if the class was removed first [OBC-088] [CASE-P02] [DATA-004]", async () => {
-    const { client } = harness.workflow.cluster;
+    const { client } = harness.cluster;
     const name = `going-${harness.namespace}`;
     await client.create(storageClassKind, {
       metadata: { name },
@@ -170,34 +159,34 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       reclaimPolicy: "Delete",
       parameters: { tier: "of-the-class" },
     });
-    const stack = await deploy("orphan", { inputs: { storageClass: null, storageClassName: name } });
+    const stack = await deploy("orphan", { claim: { storageClassName: name } });
     await client.delete(storageClassKind, { name });
     assertSucceeded(await stack.refresh());
     assertSucceeded(await stack.up());
     assertSucceeded(await stack.destroy());
-    assert.deepEqual(harness.workflow.driver.rpcs(), ["revoke", "delete"]);
-    const [deleted] = harness.workflow.driver.requests().delete;
+    assert.deepEqual(harness.driver.rpcs(), ["revoke", "delete"]);
+    const [deleted] = harness.driver.requests().delete;
     assert.deepEqual(deleted?.deleteContext, new Map([["tier", "of-the-class"]]));
   });
 
   describe("when it is unknown whether the bucket exists", () => {
     const late = { code: status.DEADLINE_EXCEEDED, message: "too slow" };
     /** A claim whose creates take effect but get no response. */
-    async function unanswered(name: string, options: ClaimOptions): Promise<SmallStack> {
-      const { driver } = harness.workflow;
+    async function unanswered(name: string, options: ClaimOptions): Promise<ClaimProgram> {
+      const { driver } = harness;
       const off = driver.on("done", ({ rpc }) => Promise.resolve(rpc === "create" ? late : undefined));
-      const stack = harness.stack(name, { driver: quick, ...options });
+      const stack = await harness.stack(name, { driver: quick, ...options });
       assert.equal((await stack.up()).stoppedAt, "bucket");
       off();
       driver.forget();
       return stack;
     }
     const named = (bucketName: string): ClaimOptions => ({
-      inputs: { bucketName, generateBucketName: null },
+      claim: { bucketName },
     });
 
     it("repeats the create and deletes the bucket under policy Delete [OBC-093] [CASE-P07]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       for (const [name, options] of [
         ["generated", {}],
         ["explicit", named("exactly")],
@@ -213,7 +202,7 @@ describe("failures while deleting a claim (object bucket claims)", function () {
     });
 
     it("deletes nothing if the repeated create reports that the name is taken [OBC-093]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const stack = await unanswered("doubtful", named("perhaps-of-others"));
       driver.reject("create", { code: status.ALREADY_EXISTS, message: "there is one" });
       const stopped = await stack.destroy();
@@ -227,13 +216,13 @@ describe("failures while deleting a claim (object bucket claims)", function () {
       const { bucketName } = readClaim((await harness.claimObject("keeping")) ?? assert.fail());
       const ended = await stack.destroy();
       assertSucceeded(ended);
-      assert.deepEqual(harness.workflow.driver.rpcs(), []);
+      assert.deepEqual(harness.driver.rpcs(), []);
       assert.match(ended.warnings.join(), new RegExp(bucketName));
       assert.deepEqual(await harness.remainingObjects("keeping"), []);
     });
 
     it("treats ALREADY_EXISTS as its own bucket if the name contains the claim's UID [OBC-067]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const stack = await unanswered("mine", {});
       const bucket = (await harness.claim("mine"))?.bucketName ?? "";
       driver.reject("create", { code: status.ALREADY_EXISTS, message: "you have it already" });
@@ -246,14 +235,16 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   it("leaves no key after a grant fails ten times, and warns about one that may still be valid [OBC-118]", async () => {
-    const { driver } = harness.workflow;
+    const { driver } = harness;
     let failures = 0;
     const off = driver.on("done", ({ rpc }) => {
       if (rpc !== "grant" || failures >= 10) return Promise.resolve(undefined);
       failures += 1;
       return Promise.resolve({ code: status.UNAVAILABLE, message: "again" });
     });
-    const stack = harness.stack("stubborn", { driver: { callTimeoutSeconds: 5, retryBudgetSeconds: 60 } });
+    const stack = await harness.stack("stubborn", {
+      driver: { callTimeoutSeconds: 5, retryBudgetSeconds: 60 },
+    });
     const keys = driver.liveKeys().length;
     const ended = await stack.up();
     assertSucceeded(ended);
@@ -268,9 +259,10 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   it("sends no extra parameters and no owner account on deletion [OBC-004] [OBC-119] [OBC-120]", async () => {
-    const { driver } = harness.workflow;
-    const stack = harness.stack("owned", {
-      inputs: { allowedAdditionalConfig: ["bucketOwner"], additionalConfig: { bucketOwner: "alice" } },
+    const { driver } = harness;
+    const stack = await harness.stack("owned", {
+      storageClass: { allowedAdditionalConfig: ["bucketOwner"] },
+      claim: { additionalConfig: { bucketOwner: "alice" } },
     });
     assertSucceeded(await stack.up());
     assertSucceeded(await stack.destroy());
@@ -286,11 +278,12 @@ describe("failures while deleting a claim (object bucket claims)", function () {
   });
 
   it("sends empty values as empty and omits unset values [OBC-078]", async () => {
-    const stack = harness.stack("emptied", {
-      inputs: { allowedAdditionalConfig: ["bucketPolicy"], additionalConfig: { bucketPolicy: "" } },
+    const stack = await harness.stack("emptied", {
+      storageClass: { allowedAdditionalConfig: ["bucketPolicy"] },
+      claim: { additionalConfig: { bucketPolicy: "" } },
     });
     assertSucceeded(await stack.up());
-    const [create] = harness.workflow.driver.requests().create;
+    const [create] = harness.driver.requests().create;
     assert.deepEqual(
       create?.parameters,
       new Map([

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { claimCommands, ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import {
+  claimCommands,
+  ObjectBucketFixture,
+  unknownBackend,
+} from "../../../support/models/objectbucket/fixture";
 import { isWrite, writesOf } from "../../../support/faults/recorded-writes";
 import { sampleOf } from "../../../support/faults/sample";
 
@@ -10,19 +14,21 @@ const marks = /\b(create-sent|account)\b/;
 for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as const) {
   describe(`a run that is killed, and run again (objectbucket.io/v1alpha1, ${claimCase})`, function () {
     this.timeout(180_000);
-    let world: ClaimWorld;
+    let fixture: ObjectBucketFixture;
 
     before(async () => {
-      world = await ClaimWorld.start();
+      fixture = await ObjectBucketFixture.start();
     });
 
-    after(() => world.stop());
+    after(() => fixture.stop());
 
     beforeEach(() => {
-      world.reset();
+      fixture.reset();
     });
 
     for (const command of claimCommands) {
+      // The updates of the other cases write the same objects, without a call.
+      if (command === "update" && claimCase !== "greenfield") continue;
       const sample = sampleOf(`${claimCase} ${command}`, momentsOf(command), ({ what, stage, sent }) => [
         what.replace(/ .*/, ""),
         `${stage} a write that follows ${sent.length} RPCs`,
@@ -34,11 +40,11 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
         const isUnknown = command === "up" && ["bucket", "access"].includes(stopsAt);
         const ids = isUnknown && claimCase !== "brownfield" ? " [OBC-066]" : "";
         it(`has the same result as an uninterrupted run: ${command}, ${stage} ${what}${ids}`, async () => {
-          const fixture = await world.claimFor(claimCase, command);
-          await world.kill(
-            fixture,
+          const claim = await fixture.claimFor(claimCase, command);
+          await fixture.kill(
+            claim,
             command,
-            (point) => point.stage === stage && isWrite(write, point, fixture.stack),
+            (point) => point.stage === stage && isWrite(write, point, claim.stack),
           );
           if (
             command === "up" &&
@@ -46,12 +52,12 @@ for (const claimCase of ["greenfield", "brownfield", "bucket with account"] as c
             ["bucket", "access"].includes(stopsAt) &&
             marks.test(what)
           ) {
-            const accounts = world.accounts();
-            assert.match((await fixture.stack.destroy()).message, unknownBackend);
-            assert.deepEqual(world.accounts(), accounts);
+            const accounts = fixture.accounts();
+            assert.match((await claim.stack.destroy()).message, unknownBackend);
+            assert.deepEqual(fixture.accounts(), accounts);
           }
-          assertSucceeded(await world.run(fixture, command));
-          await world.assertDone(fixture, command);
+          assertSucceeded(await fixture.run(claim, command));
+          await fixture.assertDone(claim, command);
         });
       }
     }

@@ -1,13 +1,9 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
-import { bucketAccessProvider as accessProvider, secretProvider } from "../../../support/providers";
 import { lastErrorAnnotation, objectBucketClaimKind } from "../../../../provider/models/objectbucket/kinds";
 import { answers } from "../../../support/cosi-v1alpha1";
-import { assertSucceeded, SmallStack, type RunResult } from "../../../support/faults/small-stack";
-import { Lifecycle, type Properties } from "../../../support/lifecycle";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import { claimProgram } from "../../../support/models/objectbucket/claim-program";
-import { beginRun, closeConnections } from "../../../support/run";
+import { assertSucceeded, type RunResult } from "../../../support/program-stack";
+import { ClaimHarness, type ClaimProgram } from "../../../support/models/objectbucket/claim-harness";
 
 describe("a credential in a driver's error message (object bucket claims)", function () {
   this.timeout(180_000);
@@ -17,10 +13,7 @@ describe("a credential in a driver's error message (object bucket claims)", func
     harness = await ClaimHarness.start();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   /** Asserts that the claim and the user's error both contain the message, but not the secret key. */
   async function assertMasked(name: string, { message }: RunResult, secretKey: string): Promise<void> {
@@ -33,8 +26,8 @@ describe("a credential in a driver's error message (object bucket claims)", func
     assert.ok(secretKey !== "" && !`${message}${objects}`.includes(secretKey));
   }
 
-  async function create(name: string): Promise<{ stack: SmallStack; secretKey: string }> {
-    const stack = harness.stack(name);
+  async function create(name: string): Promise<{ stack: ClaimProgram; secretKey: string }> {
+    const stack = await harness.stack(name);
     assertSucceeded(await stack.up());
     return { stack, secretKey: String(stack.outputs("access")["accessSecretKey"]) };
   }
@@ -45,9 +38,7 @@ describe("a credential in a driver's error message (object bucket claims)", func
 
   it("is masked in the claim and the error when a later run revokes [OBC-099]", async () => {
     const { stack, secretKey } = await create("revoked");
-    // The process of the next run has not seen the grant.
-    beginRun();
-    harness.workflow.driver.reject("revoke", locked(secretKey));
+    harness.driver.reject("revoke", locked(secretKey));
     const stopped = await stack.destroy();
     assert.equal(stopped.stoppedAt, "access");
     await assertMasked("revoked", stopped, secretKey);
@@ -56,8 +47,7 @@ describe("a credential in a driver's error message (object bucket claims)", func
 
   it("is masked in the claim and the error for the delete after the revoke [OBC-099]", async () => {
     const { stack, secretKey } = await create("deleted");
-    beginRun();
-    harness.workflow.driver.reject("delete", locked(secretKey));
+    harness.driver.reject("delete", locked(secretKey));
     const stopped = await stack.destroy();
     assert.equal(stopped.stoppedAt, "bucket");
     await assertMasked("deleted", stopped, secretKey);
@@ -74,28 +64,24 @@ describe("the last error of a bound claim (object bucket claims)", function () {
     harness = await ClaimHarness.start();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   const lastError = async (name: string): Promise<string | undefined> =>
     (await harness.claimObject(name))?.metadata.annotations?.[lastErrorAnnotation];
 
   /** A claim whose changed settings the driver rejected. */
-  async function refused(name: string): Promise<SmallStack> {
-    const stack = harness.stack(name, settings("5"));
+  async function refused(name: string): Promise<ClaimProgram> {
+    const stack = await harness.stack(name, settings("5"));
     assertSucceeded(await stack.up());
-    harness.workflow.driver.reject("create", { code: status.INVALID_ARGUMENT, message: "too many" });
-    const edited = harness.edited(stack, name, settings("10"));
-    assert.equal((await edited.up()).stoppedAt, "bucket");
+    harness.driver.reject("create", { code: status.INVALID_ARGUMENT, message: "too many" });
+    stack.edit(settings("10"));
+    assert.equal((await stack.up()).stoppedAt, "bucket");
     assert.match((await lastError(name)) ?? "", /too many/);
     assert.equal((await harness.claim(name))?.phase, "Bound");
-    return edited;
+    return stack;
   }
   const settings = (maxObjects: string) => ({
-    inputs: { configChange: "resend", additionalConfig: { maxObjects } },
-    bucket: { parametersChange: "resend" },
+    claim: { configChange: "resend", additionalConfig: { maxObjects } },
   });
 
   it("is cleared when the rejected settings are accepted or reverted [OBC-099]", async () => {
@@ -105,52 +91,30 @@ describe("the last error of a bound claim (object bucket claims)", function () {
     ] as const) {
       const stack = await refused(name);
       const bucket = (await harness.claim(name))?.bucketName ?? "";
-      harness.workflow.driver.reject("create", answers.created(bucket));
-      const mended = harness.edited(stack, name, settings(maxObjects));
-      assertSucceeded(await mended.up());
+      harness.driver.reject("create", answers.created(bucket));
+      stack.edit(settings(maxObjects));
+      assertSucceeded(await stack.up());
       assert.equal(await lastError(name), undefined);
-      assertSucceeded(await mended.destroy());
+      assertSucceeded(await stack.destroy());
     }
   });
 
   it("is cleared when a rotation's old account is revoked on the second attempt [OBC-099]", async () => {
     const name = "rotated";
-    const program = (trigger: number) =>
-      new Map(
-        claimProgram(harness.place, name, { access: { rotation: { trigger } } }).map((one) => [
-          one.name,
-          one,
-        ]),
-      );
-    const stack = new SmallStack([...program(1).values()]);
+    const stack = await harness.stack(name, { claim: { rotation: { trigger: 1 } } });
     assertSucceeded(await stack.up());
-    const old = stack.outputs("access");
-    const inputsOf = (resource: string, access: Properties): Properties =>
-      program(2)
-        .get(resource)
-        ?.inputs(
-          (of) => (of === "access" ? access : stack.outputs(of)),
-          (of) => stack.id(of),
-        ) ?? {};
-    const accesses = new Lifecycle(accessProvider);
-    beginRun();
-    const { inputs } = await accesses.check(old, inputsOf("access", old));
-    assert.deepEqual((await accesses.diff(old, inputs)).replaces, ["rotation"]);
-    const { outputs: fresh } = await accesses.create(inputsOf("access", old));
-    await new Lifecycle(secretProvider).update(stack.outputs("secret"), inputsOf("secret", fresh));
-    harness.workflow.driver.reject("revoke", locked);
-    await assert.rejects(accesses.delete(old), /locked/);
+    harness.driver.reject("revoke", locked);
+    assert.match((await stack.edit({ claim: { rotation: { trigger: 2 } } }).up()).message, /locked/);
     assert.match((await lastError(name)) ?? "", /locked/);
-    beginRun();
-    await accesses.delete(old);
+    assertSucceeded(await stack.up());
     assert.equal(await lastError(name), undefined);
     assert.equal((await harness.claim(name))?.phase, "Bound");
   });
 
   it("is reported on refresh and cleared by the next up [OBC-099]", async () => {
-    const stack = harness.stack("stale");
+    const stack = await harness.stack("stale");
     assertSucceeded(await stack.up());
-    await harness.workflow.cluster.client.patch(
+    await harness.cluster.client.patch(
       objectBucketClaimKind,
       { namespace: harness.namespace, name: "stale" },
       { metadata: { annotations: { [lastErrorAnnotation]: "of an earlier run" } } },

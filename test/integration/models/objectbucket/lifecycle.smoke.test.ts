@@ -4,26 +4,30 @@ import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import { objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
 import { objectBucketNameOf } from "../../../../provider/models/objectbucket/names";
 import { readClaim, readObjectBucket } from "../../../../provider/models/objectbucket/records";
-import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
-import { ClaimHarness, decodedData, specOf } from "../../../support/models/objectbucket/claim-harness";
+import { assertSucceeded } from "../../../support/program-stack";
+import {
+  ClaimHarness,
+  decodedData,
+  specOf,
+  type ClaimProgram,
+} from "../../../support/models/objectbucket/claim-harness";
+import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
 import { assertInOrder } from "../../../support/models/in-order";
-import { closeConnections } from "../../../support/run";
 
 const finalizer = "objectbucket.io/finalizer";
 const label = "cosi.objectbucket.io-fake.example.com";
 
 describe("the lifecycle of each kind of claim (object bucket claims)", function () {
   this.timeout(180_000);
+  let workflow: ClaimWorkflow;
   let harness: ClaimHarness;
 
   before(async () => {
-    harness = await ClaimHarness.start();
+    workflow = await ClaimWorkflow.start();
+    harness = await ClaimHarness.start(workflow);
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   describe("greenfield, policy Delete", () => {
     const name = "photos";
@@ -36,7 +40,7 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     const released: string[] = [];
 
     before(async () => {
-      const off = harness.workflow.driver.on("received", async ({ rpc }) => {
+      const off = harness.driver.on("received", async ({ rpc }) => {
         const claim = await harness.claim(name);
         during[rpc] = `${claim?.phase ?? "none"} ${claim?.bucketName ?? ""}`;
         if (rpc === "create" || rpc === "grant") return undefined;
@@ -47,19 +51,22 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
         );
         return undefined;
       });
-      const stack = harness.stack(name, { inputs: { additionalConfig: { maxObjects: "10" } } });
+      const stack = await harness.stack(name, {
+        storageClass: { name: `gold-${harness.namespace}` },
+        claim: { additionalConfig: { maxObjects: "10" } },
+      });
       assertSucceeded(await stack.up());
       objects = await harness.objects(name);
       ({ uid, bucketName: bucket } = readClaim(objects["claim"] ?? assert.fail("no claim")));
-      created = await harness.workflow.timeline.texts();
+      created = await workflow.timeline.texts();
       assertSucceeded(await stack.destroy());
-      ended = (await harness.workflow.timeline.texts()).slice(created.length);
+      ended = (await workflow.timeline.texts()).slice(created.length);
       off();
     });
 
     it("sends Create, then Grant, with the parameters of the class and of the claim, then Revoke, then Delete [OBC-061] [OBC-083] [OBC-086]", () => {
-      assert.deepEqual(harness.workflow.driver.rpcs().slice(0, 4), ["create", "grant", "revoke", "delete"]);
-      const { create, grant, revoke, delete: deleted } = harness.workflow.driver.requests();
+      assert.deepEqual(harness.driver.rpcs().slice(0, 4), ["create", "grant", "revoke", "delete"]);
+      const { create, grant, revoke, delete: deleted } = harness.driver.requests();
       const parameters = new Map([
         ["maxObjects", "10"],
         ["tier", "gold"],
@@ -82,17 +89,18 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     });
 
     it("becomes Bound only after the Secret, ConfigMap and ObjectBucket exist [OBC-061] [OBC-096] [OBC-097]", () => {
-      assertInOrder(
-        created,
-        'ObjectBucketClaim photos status {"phase":"Pending"}',
-        "DriverCreateBucket received",
-        "DriverGrantBucketAccess done",
-        "Secret photos added",
-        "ConfigMap photos added",
-        `ObjectBucket obc-${harness.namespace}-photos added`,
-        `ObjectBucket obc-${harness.namespace}-photos status {"phase":"Bound"}`,
-        'ObjectBucketClaim photos status {"phase":"Bound"}',
-      );
+      // The Secret and the ConfigMap do not depend on each other.
+      for (const kind of ["Secret", "ConfigMap"])
+        assertInOrder(
+          created,
+          'ObjectBucketClaim photos status {"phase":"Pending"}',
+          "DriverCreateBucket received",
+          "DriverGrantBucketAccess done",
+          `${kind} photos added`,
+          `ObjectBucket obc-${harness.namespace}-photos added`,
+          `ObjectBucket obc-${harness.namespace}-photos status {"phase":"Bound"}`,
+          'ObjectBucketClaim photos status {"phase":"Bound"}',
+        );
       assert.equal(created.at(-1), 'ObjectBucketClaim photos status {"phase":"Bound"}');
       const claim = readClaim(objects["claim"] ?? assert.fail());
       const objectBucket = readObjectBucket(objects["objectBucket"] ?? assert.fail());
@@ -216,8 +224,8 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
 
   describe("greenfield, policy Retain", () => {
     it("revokes the account and keeps the bucket, which a later class names [OBC-086] [OBC-087]", async () => {
-      const { driver } = harness.workflow;
-      const stack = harness.stack("kept", { storageClass: { reclaimPolicy: "Retain" } });
+      const { driver } = harness;
+      const stack = await harness.stack("kept", { storageClass: { reclaimPolicy: "Retain" } });
       assertSucceeded(await stack.up());
       const bucket = (await harness.claim("kept"))?.bucketName ?? "";
       driver.forget();
@@ -225,7 +233,7 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       assert.deepEqual(driver.rpcs(), ["revoke"]);
       assert.ok(driver.buckets.has(bucket));
       assert.deepEqual(await harness.remainingObjects("kept"), []);
-      const later = harness.stack("later", {
+      const later = await harness.stack("later", {
         storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: bucket } },
       });
       assertSucceeded(await later.up());
@@ -240,20 +248,20 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       reclaimPolicy: "Retain" as const,
       parameters: { bucketName: "archive", bucketID: "id/of:archive=1", tier: "cold" },
     };
-    let one: SmallStack;
-    let two: SmallStack;
+    let one: ClaimProgram;
+    let two: ClaimProgram;
 
     before(async () => {
-      harness.workflow.driver.forget();
+      harness.driver.forget();
       const elsewhere = await harness.inNewNamespace();
-      one = harness.stack("reader", { storageClass: archive, inputs: { brownfield: true } });
-      two = elsewhere.stack("reader", { storageClass: archive });
+      one = await harness.stack("reader", { storageClass: archive, claim: { brownfield: true } });
+      two = await elsewhere.stack("reader", { storageClass: archive });
       assertSucceeded(await one.up());
       assertSucceeded(await two.up());
     });
 
     it("grants an account to each claim and creates no bucket [OBC-069] [OBC-070] [OBC-073]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       assert.deepEqual(driver.rpcs(), ["grant", "grant"]);
       const { grant } = driver.requests();
       assert.deepEqual(
@@ -272,7 +280,7 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
     });
 
     it("revokes the deleted claim's account, and keeps the other account and the bucket [OBC-073] [OBC-086]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       driver.forget();
       const accounts = driver.accounts.size;
       assertSucceeded(await one.destroy());
@@ -285,14 +293,14 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
 
   describe("names", () => {
     it("supports an explicit name and one derived from the namespace and name [OBC-020] [OBC-054]", async () => {
-      const named = harness.stack("named", {
-        inputs: { bucketName: "exactly-this", generateBucketName: null },
+      const named = await harness.stack("named", {
+        claim: { bucketName: "exactly-this" },
       });
       assertSucceeded(await named.up());
       assert.equal((await harness.claim("named"))?.bucketName, "exactly-this");
       assertSucceeded(await named.destroy());
-      const stack = harness.stack("stable", {
-        inputs: { naming: "namespaceAndName", generateBucketName: null },
+      const stack = await harness.stack("stable", {
+        claim: { naming: "namespaceAndName", generateBucketName: undefined },
       });
       assertSucceeded(await stack.up());
       assert.match((await harness.claim("stable"))?.bucketName ?? "", /^test-[\w-]+-stable-[0-9a-f]{8}$/);
@@ -301,17 +309,17 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
 
     it("binds a claim with a name of 240 characters [OBC-056]", async () => {
       const name = "a".repeat(240);
-      const stack = harness.stack(name, { inputs: { generateBucketName: "long" } });
+      const stack = await harness.stack(name, { claim: { generateBucketName: "long" } });
       assertSucceeded(await stack.up());
       const objectBucket = objectBucketNameOf({ namespace: harness.namespace, name });
       assert.ok(objectBucket.length <= 253);
-      assert.ok(await harness.workflow.cluster.client.get(objectBucketKind, { name: objectBucket }));
+      assert.ok(await harness.cluster.client.get(objectBucketKind, { name: objectBucket }));
       assert.equal((await harness.claim(name))?.phase, "Bound");
       assertSucceeded(await stack.destroy());
     });
 
     it("writes the additional fields and lower-case phases of the design document on request [OBC-028] [OBC-095]", async () => {
-      const stack = harness.stack("seed", { inputs: { dialect: "seed" } });
+      const stack = await harness.stack("seed", { claim: { dialect: "seed" } });
       assertSucceeded(await stack.up());
       const object = await harness.objectBucketObject("seed");
       const { endpoint, additionalState, connection } = specOf(object) as Record<
@@ -321,7 +329,7 @@ describe("the lifecycle of each kind of claim (object bucket claims)", function 
       assert.deepEqual(connection, { endpoint: { ...endpoint, ssl: false }, additionalState });
       assert.equal((await harness.claim("seed"))?.phaseText, "bound");
       assert.equal((await harness.objectBucket("seed"))?.phaseText, "bound");
-      harness.workflow.driver.reject("revoke", { code: 7, message: "not now" });
+      harness.driver.reject("revoke", { code: 7, message: "not now" });
       const stopped = await stack.destroy();
       assert.equal(stopped.stoppedAt, "access");
       assert.equal((await harness.claim("seed"))?.phaseText, "released");

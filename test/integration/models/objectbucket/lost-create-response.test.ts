@@ -1,30 +1,23 @@
 import assert from "node:assert/strict";
-import { RequestDeadlines } from "../../../support/faults/request-deadlines";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimWorld } from "../../../support/models/objectbucket/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ObjectBucketFixture } from "../../../support/models/objectbucket/fixture";
 
 describe("an API server that creates the claim but does not respond", () => {
-  let world: ClaimWorld;
-  let deadlines: RequestDeadlines;
+  let fixture: ObjectBucketFixture;
   before(async () => {
-    world = await ClaimWorld.start();
-    deadlines = new RequestDeadlines();
+    fixture = await ObjectBucketFixture.start();
   });
-  after(async () => {
-    deadlines.restore();
-    await world.stop();
-  });
+  after(() => fixture.stop());
 
   it("a later destroy leaves nothing", async () => {
-    const fixture = await world.stack("greenfield");
-    world.api.at = ({ stage, method }) => {
-      if (stage === "before" || method !== "POST") return undefined;
-      deadlines.expire();
-      return new Promise(() => undefined);
+    const claim = await fixture.stack("greenfield");
+    fixture.api.at = ({ stage, method }) => {
+      if (stage === "before" || method !== "POST" || claim.stack.running !== "claim") return undefined;
+      return fixture.hang();
     };
-    assert.equal((await fixture.stack.up()).stoppedAt, "claim");
-    world.api.at = () => undefined;
-    assertSucceeded(await fixture.stack.destroy());
-    await world.assertNothingLeft(fixture);
+    assert.equal((await claim.stack.up()).stoppedAt, "claim");
+    fixture.api.at = () => undefined;
+    assertSucceeded(await claim.stack.destroy());
+    await fixture.assertNothingLeft(claim);
   });
 });

@@ -2,9 +2,8 @@ import assert from "node:assert/strict";
 import { removeFinalizers } from "../../../../provider/kubernetes/finalizers";
 import { readClaimId } from "../../../../provider/models/objectbucket/claim-state";
 import { finalizer, objectBucketKind } from "../../../../provider/models/objectbucket/kinds";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import { closeConnections } from "../../../support/run";
 
 /** The state supplies the data that the ObjectBucket lost. */
 describe("a bucket that another claim is bound to, and whose own ObjectBucket is lost (object bucket claims)", function () {
@@ -17,33 +16,30 @@ describe("a bucket that another claim is bound to, and whose own ObjectBucket is
 
   beforeEach(async () => {
     harness = await harness.inNewNamespace();
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   const losses: Readonly<Record<string, (name: string) => Promise<unknown>>> = {
     "is gone, by hand": async (name) => {
-      const { client } = harness.workflow.cluster;
+      const { client } = harness.cluster;
       await removeFinalizers(client, objectBucketKind, { name }, undefined, [finalizer]);
       await client.delete(objectBucketKind, { name });
     },
     "has lost its additionalState": (name) =>
-      harness.workflow.cluster.client.patch(objectBucketKind, { name }, { spec: { additionalState: null } }),
+      harness.cluster.client.patch(objectBucketKind, { name }, { spec: { additionalState: null } }),
   };
 
   for (const [what, lose] of Object.entries(losses)) {
     it(`is not deleted with its claim if the ObjectBucket ${what}`, async () => {
-      const { driver } = harness.workflow;
-      const maker = harness.stack("maker");
+      const { driver } = harness;
+      const maker = await harness.stack("maker");
       assertSucceeded(await maker.up());
       const { bucket } = readClaimId(maker.id("claim"));
       const parameters = { bucketName: bucket };
-      const guest = harness.stack("guest", {
-        storageClass: { name: `brown-${harness.namespace}`, reclaimPolicy: "Retain", parameters },
+      const guest = await harness.stack("guest", {
+        storageClass: { reclaimPolicy: "Retain", parameters },
       });
       assertSucceeded(await guest.up());
       await lose(String(maker.outputs("binding")["name"]));

@@ -13,13 +13,12 @@ import {
 import { startControlPlane } from "../../../../tools/local/control-plane";
 import type { ControlPlane } from "../../../../tools/local/control-plane-access";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded, SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { Lifecycle } from "../../../support/lifecycle";
-import { claimProgram, type ClaimEnvironment } from "../../../support/models/objectbucket/claim-program";
-import { StoringDriver } from "../../../support/models/objectstorage/storing-driver";
+import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
 import { stackId, type Cluster } from "../../../support/kubernetes/shared-cluster";
 import { owner } from "../../../support/models/objectstorage/objects";
-import { closeConnections, ctx } from "../../../support/run";
+import { ctx } from "../../../support/run";
 import { customResourceDefinitionsProvider as definitionsProvider } from "../../../support/providers";
 
 /** The CRDs that operators install, with fewer ObjectBucket fields or different phases. */
@@ -71,8 +70,7 @@ describe("object bucket claims with an operator's CRDs installed", function () {
   this.timeout(180_000);
   let plane: ControlPlane;
   let cluster: Cluster;
-  let driver: StoringDriver;
-  let place: ClaimEnvironment;
+  let harness: ClaimHarness;
   const generation = async (plural: string): Promise<unknown> => {
     const found = await cluster.client.get(customResourceDefinitionKind, {
       name: `${plural}.objectbucket.io`,
@@ -110,13 +108,11 @@ describe("object bucket claims with an operator's CRDs installed", function () {
       ),
     ])
       await client.create(customResourceDefinitionKind, wanted);
-    driver = await new StoringDriver().start();
-    place = { namespace: "shop", target, endpoint: driver.fake.endpoint };
+    harness = await ClaimHarness.start({ cluster, namespace: "shop" });
   });
 
   after(async () => {
-    await closeConnections();
-    driver.fake.stop();
+    await harness.stop();
     await plane.stop();
   });
 
@@ -131,7 +127,7 @@ describe("object bucket claims with an operator's CRDs installed", function () {
   });
 
   it("stores a pruned claim reference in an ObjectBucket annotation, warns once, and finds it on deletion [OBC-018]", async () => {
-    const stack = new SmallStack(claimProgram(place, "photos"));
+    const stack = await harness.stack("photos");
     const upResult = await stack.up();
     assertSucceeded(upResult);
     const told = upResult.warnings.filter((line) => line.includes("pulumi-cosi/claim-ref"));
@@ -143,24 +139,23 @@ describe("object bucket claims with an operator's CRDs installed", function () {
     const again = await stack.refresh();
     assertSucceeded(again);
     assertSucceeded(await stack.up());
-    assert.deepEqual(driver.rpcs(), ["create", "grant"]);
+    assert.deepEqual(harness.driver.rpcs(), ["create", "grant"]);
     assertSucceeded(await stack.destroy());
     for (const kind of [objectBucketKind, objectBucketClaimKind])
       assert.deepEqual(await cluster.client.list(kind), []);
   });
 
   it("rejects phases that the CRDs do not allow, before any call [OBC-095]", async () => {
-    driver.forget();
-    const { message } = await new SmallStack(
-      claimProgram(place, "lower", { inputs: { dialect: "seed" } }),
-    ).up();
+    harness.driver.forget();
+    const stack = await harness.stack("lower", { claim: { dialect: "seed" } });
+    const { message } = await stack.up();
     assertCode(
       message,
       "UnusableCrd",
       "objectbucketclaims.objectbucket.io",
       "Pending, Bound, Released, Failed",
     );
-    assert.deepEqual(driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 
   it("rejects the design document's fields if they are pruned, before any call [OBC-028]", async () => {
@@ -177,10 +172,9 @@ describe("object bucket claims with an operator's CRDs installed", function () {
         // Its deletion takes the server a moment.
       }
     }
-    const { message } = await new SmallStack(
-      claimProgram(place, "fields", { inputs: { dialect: "seed" } }),
-    ).up();
+    const stack = await harness.stack("fields", { claim: { dialect: "seed" } });
+    const { message } = await stack.up();
     assertCode(message, "UnusableCrd", "spec.connection", "objectbuckets.objectbucket.io");
-    assert.deepEqual(driver.rpcs(), []);
+    assert.deepEqual(harness.driver.rpcs(), []);
   });
 });

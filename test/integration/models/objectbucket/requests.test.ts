@@ -1,18 +1,18 @@
 import assert from "node:assert/strict";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimWorld } from "../../../support/models/objectbucket/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ObjectBucketFixture } from "../../../support/models/objectbucket/fixture";
 
 describe("the API requests of a new ObjectBucketClaim", () => {
-  let world: ClaimWorld;
+  let fixture: ObjectBucketFixture;
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectBucketFixture.start();
   });
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   it("include no cluster-wide list if the bucket name is generated", async () => {
-    const { stack } = await world.stack("greenfield");
+    const { stack } = await fixture.stack("greenfield");
     const reads: string[] = [];
-    world.api.atRead = (path) => {
+    fixture.api.atRead = (path) => {
       reads.push(path);
       return undefined;
     };
@@ -21,8 +21,9 @@ describe("the API requests of a new ObjectBucketClaim", () => {
       reads.filter((path) => /\/objectbucket(claim)?s$/.test(path)),
       [],
     );
+    // Six reads are those of the installation and the class.
     // One read of the Secret is due to the loopback address that the fake driver grants.
-    assert.equal(reads.length, 15, reads.join("\n"));
+    assert.equal(reads.length, 23, reads.join("\n"));
     assertSucceeded(await stack.destroy());
   });
 });

@@ -2,11 +2,10 @@ import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { readClaimId } from "../../../../provider/models/objectbucket/claim-state";
 import { storageClassKind } from "../../../../provider/models/objectbucket/kinds";
+import type { Properties } from "../../../support/lifecycle";
 import { assertCode } from "../../../support/errors";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
-import type { ClaimOptions } from "../../../support/models/objectbucket/claim-program";
-import { closeConnections } from "../../../support/run";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ClaimHarness, type ClaimOptions } from "../../../support/models/objectbucket/claim-harness";
 
 describe("a bucket that is or may be shared (object bucket claims)", function () {
   this.timeout(180_000);
@@ -18,25 +17,15 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
 
   beforeEach(async () => {
     harness = await harness.inNewNamespace();
-    harness.workflow.driver.forget();
+    harness.driver.forget();
   });
 
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => harness.stop());
 
   describe("that a claim adopts", () => {
     /** Inputs with or without `onExistingBucket: "adopt"`. */
-    const named = (isTaken: boolean, more: ClaimOptions = {}): ClaimOptions => ({
-      ...more,
-      inputs: {
-        bucketName: theirs(),
-        generateBucketName: null,
-        takesBucket: isTaken,
-        ...more.inputs,
-      },
-      bucket: { ...(isTaken ? { nameAsId: true } : {}), ...more.bucket },
+    const named = (isTaken: boolean, more: Properties = {}): ClaimOptions => ({
+      claim: { bucketName: theirs(), ...(isTaken && { onExistingBucket: "adopt" }), ...more },
     });
     const theirs = () => `theirs-${harness.namespace}`;
     /**
@@ -45,7 +34,7 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
      * @param tier The class requests gold. The driver returns OK only for an identical create.
      */
     const isThere = (tier: string): void => {
-      harness.workflow.driver.buckets.set(theirs(), {
+      harness.driver.buckets.set(theirs(), {
         name: theirs(),
         parameters: new Map([["tier", tier]]),
       });
@@ -56,16 +45,17 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
       ["that the driver did not tell of", "gold"],
     ] as const) {
       it(`is never deleted, even after the adopt option is removed: one ${title} [OBC-064]`, async () => {
-        const { driver } = harness.workflow;
+        const { driver } = harness;
         isThere(tier);
-        const stack = harness.stack("photos", named(true));
+        const stack = await harness.stack("photos", named(true));
         assertSucceeded(await stack.up());
         assert.equal(stack.outputs("bucket")["adopted"], tier === "iron");
-        const edited = harness.edited(stack, "photos", named(false));
-        assertSucceeded(await edited.up());
-        assert.equal(edited.outputs("claim")["takesBucket"], true);
+        assert.equal(driver.requests().grant[0]?.bucketId, theirs());
+        stack.edit(named(false));
+        assertSucceeded(await stack.up());
+        assert.equal(stack.outputs("claim")["takesBucket"], true);
         assert.deepEqual(driver.rpcs(), ["create", "grant"]);
-        assertSucceeded(await edited.destroy());
+        assertSucceeded(await stack.destroy());
         assert.deepEqual(driver.rpcs(), ["create", "grant", "revoke"]);
         assert.ok(driver.buckets.has(theirs()));
       });
@@ -76,32 +66,29 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
       ["a driver gave it out as new", "gold", false],
     ] as const) {
       it(`is adopted by a claim that is already in the state: ${title} [OBC-064]`, async () => {
-        const { driver } = harness.workflow;
+        const { driver } = harness;
         isThere(tier);
-        const stack = harness.stack("photos", named(false));
+        const stack = await harness.stack("photos", named(false));
         const first = await stack.up();
         assert.equal(first.stoppedAt === "bucket", stops, first.message);
-        const edited = harness.edited(stack, "photos", named(true));
-        assertSucceeded(await edited.up());
-        assert.equal(edited.outputs("bucket")["deletionPolicy"], "Retain");
-        assertSucceeded(await edited.destroy());
+        stack.edit(named(true));
+        assertSucceeded(await stack.up());
+        assert.equal(stack.outputs("bucket")["deletionPolicy"], "Retain");
+        assertSucceeded(await stack.destroy());
         assert.ok(!driver.rpcs().includes("delete"), driver.rpcs().join());
         assert.ok(driver.buckets.has(theirs()));
       });
     }
 
     it("keeps its settings, even with resend [OBC-064]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const options = (maxObjects: string): ClaimOptions =>
-        named(true, {
-          inputs: { additionalConfig: { maxObjects }, configChange: "resend" },
-          bucket: { parametersChange: "resend" },
-        });
+        named(true, { additionalConfig: { maxObjects }, configChange: "resend" });
       isThere("iron");
-      const stack = harness.stack("photos", options("10"));
+      const stack = await harness.stack("photos", options("10"));
       assertSucceeded(await stack.up());
       driver.forget();
-      const { message } = await harness.edited(stack, "photos", options("1")).up();
+      const { message } = await stack.edit(options("1")).up();
       assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
       assert.deepEqual(driver.rpcs(), []);
       assert.deepEqual(driver.buckets.get(theirs())?.parameters, new Map([["tier", "iron"]]));
@@ -109,15 +96,15 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
   });
 
   it("is not taken from a claim that has no ObjectBucket yet, or deleted with the rejected claim [OBC-116]", async () => {
-    const { driver } = harness.workflow;
+    const { driver } = harness;
     const bucketName = `shared-${harness.namespace}`;
-    const explicit = { inputs: { bucketName, generateBucketName: null } };
-    const first = harness.stack("first", explicit);
+    const explicit = { claim: { bucketName } };
+    const first = await harness.stack("first", explicit);
     driver.reject("grant", { code: status.INVALID_ARGUMENT, message: "not so" });
     assert.equal((await first.up()).stoppedAt, "access");
     assert.equal(await harness.objectBucket("first"), undefined);
     driver.forget();
-    const second = harness.stack("second", explicit);
+    const second = await harness.stack("second", explicit);
     const { stoppedAt, message } = await second.up();
     assert.equal(stoppedAt, "claim");
     assert.match(
@@ -132,13 +119,13 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
   });
 
   it("is not deleted with its claim while another claim is bound to it", async () => {
-    const { driver } = harness.workflow;
-    const maker = harness.stack("maker");
+    const { driver } = harness;
+    const maker = await harness.stack("maker");
     assertSucceeded(await maker.up());
     const { bucket } = readClaimId(maker.id("claim"));
     const parameters = { bucketName: bucket };
-    const guest = harness.stack("guest", {
-      storageClass: { name: `brown-${harness.namespace}`, reclaimPolicy: "Retain", parameters },
+    const guest = await harness.stack("guest", {
+      storageClass: { reclaimPolicy: "Retain", parameters },
     });
     assertSucceeded(await guest.up());
     driver.forget();
@@ -158,7 +145,7 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
 
   describe("that a class names", () => {
     it("is retained with a warning under an external class with policy Delete [OBC-086]", async () => {
-      const { cluster, driver } = harness.workflow;
+      const { cluster, driver } = harness;
       const name = `elsewhere-${harness.namespace}`;
       const parameters = { bucketName: "archive" };
       await cluster.client.create(storageClassKind, {
@@ -167,9 +154,8 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
         reclaimPolicy: "Delete",
         parameters,
       });
-      const stack = harness.stack("photos", {
-        storageClass: { name, parameters },
-        inputs: { storageClass: null, storageClassName: name },
+      const stack = await harness.stack("photos", {
+        claim: { storageClassName: name, generateBucketName: undefined },
       });
       const up = await stack.up();
       assertSucceeded(up);
@@ -185,16 +171,15 @@ describe("a bucket that is or may be shared (object bucket claims)", function ()
     });
 
     it("receives no settings, even on request [OBC-071]", async () => {
-      const { driver } = harness.workflow;
+      const { driver } = harness;
       const options = (maxObjects: string): ClaimOptions => ({
         storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: "archive" } },
-        inputs: { additionalConfig: { maxObjects }, configChange: "resend" },
-        bucket: { parametersChange: "resend" },
+        claim: { additionalConfig: { maxObjects }, configChange: "resend" },
       });
-      const stack = harness.stack("photos", options("10"));
+      const stack = await harness.stack("photos", options("10"));
       assertSucceeded(await stack.up());
       driver.forget();
-      const { stoppedAt, message } = await harness.edited(stack, "photos", options("20")).up();
+      const { stoppedAt, message } = await stack.edit(options("20")).up();
       assert.equal(stoppedAt, "claim");
       assert.match(message, /\[ClaimImmutable\].*additionalConfig.*existing/);
       assert.deepEqual(driver.rpcs(), []);

@@ -12,46 +12,36 @@ import {
   PutObjectCommand,
   S3Client,
 } from "@aws-sdk/client-s3";
-import { provisionerPrefix } from "../../../../provider/models/objectbucket/kinds";
-import { assertSucceeded, SmallStack } from "../../../support/faults/small-stack";
-import { ClaimHarness, decodedData } from "../../../support/models/objectbucket/claim-harness";
+import { assertSucceeded } from "../../../support/program-stack";
 import {
-  claimProgram,
+  ClaimHarness,
+  decodedData,
   type ClaimOptions,
-  type ClaimEnvironment,
-} from "../../../support/models/objectbucket/claim-program";
-import { ClaimWorkflow } from "../../../support/models/objectbucket/workflow";
-import { DRIVER_NAME, Fixture } from "../../drivers/s3/fixture";
-import { closeConnections } from "../../../support/run";
+  type ClaimProgram,
+} from "../../../support/models/objectbucket/claim-harness";
+import { Fixture } from "../../drivers/s3/fixture";
 
 describe("object bucket claims on a real store with the bundled driver", function () {
   this.timeout(180_000);
   let fixture: Fixture;
   let harness: ClaimHarness;
-  let place: ClaimEnvironment;
+  let endpoint: string;
   const clients: S3Client[] = [];
 
   before(async () => {
-    [fixture, harness] = [await Fixture.start(), new ClaimHarness(await ClaimWorkflow.start())];
+    [fixture, harness] = [await Fixture.start(), await ClaimHarness.start()];
     const { socket } = await fixture.startDriver();
-    place = { ...harness.place, endpoint: `unix://${socket}` };
+    endpoint = `unix://${socket}`;
   });
 
   after(async () => {
-    await closeConnections();
     for (const client of clients) client.destroy();
-    await harness.workflow.stop();
+    await harness.stop();
     await fixture.stop();
   });
 
-  const stackOf = (name: string, options: ClaimOptions = {}): SmallStack =>
-    new SmallStack(
-      claimProgram(place, name, {
-        driver: { driverName: DRIVER_NAME },
-        storageClass: { parameters: {}, ...options.storageClass },
-        inputs: { provisioner: `${provisionerPrefix}${DRIVER_NAME}`, ...options.inputs },
-      }),
-    );
+  const stackOf = (name: string, { storageClass }: ClaimOptions = {}): Promise<ClaimProgram> =>
+    harness.stack(name, { driver: { endpoint }, storageClass: { parameters: {}, ...storageClass } });
 
   /** A client configured only from a claim's Secret and ConfigMap. */
   async function clientOf(name: string): Promise<{ client: S3Client; Bucket: string }> {
@@ -72,8 +62,8 @@ describe("object bucket claims on a real store with the bundled driver", functio
   }
 
   it("issues keys that can only write, read, list and delete objects [OBC-003] [OBC-005] [OBC-120]", async () => {
-    const stack = stackOf("user", { storageClass: { parameters: { emptyOnDelete: "true" } } });
-    const other = stackOf("neighbour");
+    const stack = await stackOf("user", { storageClass: { parameters: { emptyOnDelete: "true" } } });
+    const other = await stackOf("neighbour");
     assertSucceeded(await stack.up());
     assertSucceeded(await other.up());
     const { client, Bucket } = await clientOf("user");
@@ -98,7 +88,7 @@ describe("object bucket claims on a real store with the bundled driver", functio
   });
 
   it("deletes a bucket only once it is empty [OBC-089]", async () => {
-    const stack = stackOf("full");
+    const stack = await stackOf("full");
     assertSucceeded(await stack.up());
     const { client, Bucket } = await clientOf("full");
     await client.send(new PutObjectCommand({ Bucket, Key: "k", Body: "bytes" }));
@@ -111,15 +101,14 @@ describe("object bucket claims on a real store with the bundled driver", functio
   });
 
   it("revokes every key of a retained bucket, keeps its data, and rebinds it by name [OBC-087]", async () => {
-    const stack = stackOf("kept", { storageClass: { reclaimPolicy: "Retain" } });
+    const stack = await stackOf("kept", { storageClass: { reclaimPolicy: "Retain" } });
     assertSucceeded(await stack.up());
     const { client, Bucket } = await clientOf("kept");
     await client.send(new PutObjectCommand({ Bucket, Key: "k", Body: "bytes" }));
     assertSucceeded(await stack.destroy());
     await assert.rejects(client.send(new GetObjectCommand({ Bucket, Key: "k" })));
-    const later = stackOf("later", {
+    const later = await stackOf("later", {
       storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: Bucket } },
-      inputs: { generateBucketName: null },
     });
     assertSucceeded(await later.up());
     const again = await clientOf("later");
@@ -160,9 +149,8 @@ describe("object bucket claims on a real store with the bundled driver", functio
       (await s3.send(new GetBucketLifecycleConfigurationCommand({ Bucket: bucket }))).Rules,
     ];
     const before = await settings();
-    const stack = stackOf("guest", {
+    const stack = await stackOf("guest", {
       storageClass: { reclaimPolicy: "Retain", parameters: { bucketName: bucket } },
-      inputs: { generateBucketName: null },
     });
     assertSucceeded(await stack.up());
     assert.deepEqual(await settings(), before);

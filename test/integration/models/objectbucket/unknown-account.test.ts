@@ -1,29 +1,29 @@
 import assert from "node:assert/strict";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimWorld, unknownBackend } from "../../../support/models/objectbucket/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ObjectBucketFixture, unknownBackend } from "../../../support/models/objectbucket/fixture";
 
 describe("a destroy of a claim whose up was killed at its grant", () => {
-  let world: ClaimWorld;
+  let fixture: ObjectBucketFixture;
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectBucketFixture.start();
   });
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   it("deletes nothing and reports this while an account missing from the state may exist [OBC-083]", async () => {
-    const fixture = await world.stack("greenfield");
+    const claim = await fixture.stack("greenfield");
     // The grant took effect and the claim records its account, but the state does not.
-    await world.kill(
-      fixture,
+    await fixture.kill(
+      claim,
       "up",
       ({ stage, body }) => stage === "after" && /cosi\/account":"\w/.test(body),
     );
-    world.forget();
-    const { message } = await fixture.stack.destroy();
+    fixture.forget();
+    const { message } = await claim.stack.destroy();
     assert.match(message, unknownBackend);
-    assert.deepEqual(world.rpcs(), []);
-    assert.equal(world.buckets().length, 1);
-    assertSucceeded(await fixture.stack.up());
-    assertSucceeded(await fixture.stack.destroy());
-    await world.assertNothingLeft(fixture);
+    assert.deepEqual(fixture.rpcs(), []);
+    assert.equal(fixture.buckets().length, 1);
+    assertSucceeded(await claim.stack.up());
+    assertSucceeded(await claim.stack.destroy());
+    await fixture.assertNothingLeft(claim);
   });
 });

@@ -8,21 +8,15 @@ import {
   objectBucketBindingProvider as bindingProvider,
 } from "../../../support/providers";
 import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { claimProgram, type ClaimEnvironment } from "../../../support/models/objectbucket/claim-program";
+import { claimInputs } from "../../../support/models/objectbucket/sample-objects";
 import { beginRun } from "../../../support/run";
 
-const place: ClaimEnvironment = { namespace: "shop", target: {}, endpoint: "unix:///run/cosi/cosi.sock" };
 const claim = { namespace: "shop", name: "photos", uid: "8f14e45f-ceea-467e-bd4d-2a3f3c1d9a01" };
 const id = claimIdOf({ ...claim, isExisting: true, bucket: "photos-3b1c" });
 
 /** Inputs of an adopted claim in an unchanged program. */
 function adoptedInputs(changes: Properties = {}): Properties {
-  const [first] = claimProgram(place, "photos", { inputs: { adopt: true, ...changes } });
-  if (first === undefined) throw new Error("the program has no claim");
-  const none = (): never => {
-    throw new Error("a claim comes first");
-  };
-  return first.inputs(none, none);
+  return claimInputs("shop", "photos", { adopt: true, ...changes });
 }
 
 describe("an adopted claim", () => {

@@ -8,40 +8,111 @@ import {
   type ClaimRecord,
   type ObjectBucketRecord,
 } from "../../../../provider/models/objectbucket/records";
-import { SmallStack } from "../../faults/small-stack";
+import { cluster as sharedCluster, newNamespace, type Cluster } from "../../kubernetes/shared-cluster";
 import type { Properties } from "../../lifecycle";
-import { claimProgram, type ClaimOptions, type ClaimEnvironment } from "./claim-program";
-import { ClaimWorkflow } from "./workflow";
+import { ProgramStack } from "../../program-stack";
+import {
+  simulatedExecutor,
+  type SimulatedExecutor,
+  type SimulatedStack,
+} from "../../sequences/executors/simulated";
+import { quickSettings } from "../../settings";
+import { StoringDriver } from "../objectstorage/storing-driver";
+import { labelsOfClaim } from "./fixture";
+import { installObjectBuckets } from "./workflow";
 
-/** Creates one stack per claim, and reads the claims' objects from the API server. */
-export class ClaimHarness {
+/** Arguments that override a program's defaults. `undefined` removes a default. */
+export interface ClaimOptions {
+  readonly driver?: Properties;
+  readonly storageClass?: Properties;
+  /** With `storageClassName`, the program declares no class. */
+  readonly claim?: Properties;
+  /** Declares another claim of the class, whose name is `second`. */
+  readonly second?: Properties;
+}
+
+let stacks = 0;
+
+/** A stack whose program declares a driver, a class with policy Delete, and a claim with a generated bucket name. */
+export class ClaimProgram extends ProgramStack {
+  /** @param name The name of the stack, and of its class. */
   constructor(
-    readonly workflow: ClaimWorkflow,
-    readonly namespace = workflow.namespace,
+    engine: SimulatedStack,
+    readonly name: string,
+    private readonly claimName: string,
+    private readonly harness: ClaimHarness,
+  ) {
+    const variables = { KUBECONFIG: harness.cluster.target.kubeconfig ?? "" };
+    super(engine, "", { variables }, labelsOfClaim(claimName));
+  }
+
+  /** Replaces the program. Options of earlier edits do not remain. */
+  edit({ driver, storageClass, claim = {}, second }: ClaimOptions): this {
+    const driverArgs = { ...quickSettings(this.harness.driver.fake.endpoint), ...driver };
+    const classArgs = {
+      name: this.name,
+      reclaimPolicy: "Delete",
+      parameters: { tier: "gold" },
+      ...storageClass,
+    };
+    const declaresClass = !("storageClassName" in claim);
+    const declareClaim = (name: string, args: Properties): string => {
+      const all = {
+        namespace: this.harness.namespace,
+        ...(!("bucketName" in args || "bucketName" in classArgs.parameters) && { generateBucketName: name }),
+        labels: { team: "shop" },
+        annotations: { note: "of the user" },
+        ...args,
+      };
+      return `new ObjectBucketClaim("${name}", { ${declaresClass ? "storageClass" : "driver"}, ...${JSON.stringify(all)} });`;
+    };
+    this.program = `
+      const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
+      const driver = new cosi.Driver("store", ${JSON.stringify(driverArgs)});
+      ${declaresClass ? `const storageClass = new StorageClass("gold", { driver, ...${JSON.stringify(classArgs)} });` : ""}
+      ${declareClaim(this.claimName, claim)}
+      ${second === undefined ? "" : declareClaim("second", second)}`;
+    return this;
+  }
+}
+
+/** Creates one stack of the simulated engine per claim, and reads the claims' objects from the API server. */
+export class ClaimHarness {
+  private constructor(
+    readonly cluster: Cluster,
+    readonly driver: StoringDriver,
+    private readonly executor: SimulatedExecutor,
+    readonly namespace: string,
   ) {}
 
-  static async start(): Promise<ClaimHarness> {
-    return new ClaimHarness(await ClaimWorkflow.start());
+  /** The defaults are the shared cluster with the CRDs installed, a new driver and a new namespace. */
+  static async start(
+    given: Partial<Pick<ClaimHarness, "cluster" | "driver" | "namespace">> = {},
+  ): Promise<ClaimHarness> {
+    const cluster = given.cluster ?? (await sharedCluster());
+    if (given.cluster === undefined) await installObjectBuckets(cluster);
+    return new ClaimHarness(
+      cluster,
+      given.driver ?? (await new StoringDriver().start()),
+      await simulatedExecutor(),
+      given.namespace ?? (await newNamespace(cluster)),
+    );
   }
 
-  /** A fixture with the same servers and a new namespace. */
+  async stop(): Promise<void> {
+    await this.executor.stop();
+    this.driver.fake.stop();
+  }
+
+  /** A harness with the same servers and a new namespace. */
   async inNewNamespace(): Promise<ClaimHarness> {
-    return new ClaimHarness(this.workflow, await this.workflow.otherNamespace());
+    return new ClaimHarness(this.cluster, this.driver, this.executor, await newNamespace(this.cluster));
   }
 
-  get place(): ClaimEnvironment {
-    const { cluster, driver } = this.workflow;
-    return { namespace: this.namespace, target: cluster.target, endpoint: driver.fake.endpoint };
-  }
-
-  /** An empty stack whose program declares one claim. */
-  stack(name: string, options: ClaimOptions = {}): SmallStack {
-    return new SmallStack(claimProgram(this.place, name, options));
-  }
-
-  /** The same state with an edited program. */
-  edited(stack: SmallStack, name: string, options: ClaimOptions): SmallStack {
-    return stack.withProgram(claimProgram(this.place, name, options));
+  /** An empty stack. It has its own class, because a class belongs to one stack. */
+  async stack(claimName: string, options: ClaimOptions = {}): Promise<ClaimProgram> {
+    const name = `gold-${process.pid}-${++stacks}`;
+    return new ClaimProgram(await this.executor.createStack(name), name, claimName, this).edit(options);
   }
 
   async claim(name: string): Promise<ClaimRecord | undefined> {
@@ -60,7 +131,7 @@ export class ClaimHarness {
 
   objectBucketObject(name: string): Promise<KubernetesObject | undefined> {
     const { namespace } = this;
-    const { client } = this.workflow.cluster;
+    const { client } = this.cluster;
     return client.get(objectBucketKind, { name: objectBucketNameOf({ namespace, name }) });
   }
 
@@ -89,7 +160,7 @@ export class ClaimHarness {
   }
 
   #get(kind: typeof secretKind, name: string): Promise<KubernetesObject | undefined> {
-    return this.workflow.cluster.client.get(kind, { namespace: this.namespace, name });
+    return this.cluster.client.get(kind, { namespace: this.namespace, name });
   }
 }
 

@@ -1,4 +1,32 @@
 import { apiVersion } from "../../../../provider/models/objectbucket/kinds";
+import type { Properties } from "../../lifecycle";
+import { owner } from "../objectstorage/objects";
+
+/** Valid inputs of the Claim provider, for tests of that provider alone. */
+export function claimInputs(namespace: string, name: string, changes: Properties): Properties {
+  return {
+    owner,
+    resource: name,
+    namespace,
+    name,
+    storageClass: { name: `gold-${namespace}`, reclaimPolicy: "Delete", parameters: {} },
+    storageClassName: `gold-${namespace}`,
+    provisioner: "cosi.objectbucket.io/fake.example.com",
+    driverName: "fake.example.com",
+    naming: "prefixAndUid",
+    preferBucketName: false,
+    brownfield: false,
+    allowedAdditionalConfig: ["maxObjects"],
+    allowOperatorProvisioner: false,
+    objectBucketName: `obc-${namespace}-${name}`,
+    secretName: name,
+    configMapName: name,
+    dialect: "rook",
+    adopt: false,
+    takesBucket: false,
+    ...changes,
+  };
+}
 
 /** A claim as a user writes it, with every field of the API. */
 export const claimSpec = {
