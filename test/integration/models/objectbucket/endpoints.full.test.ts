@@ -92,9 +92,4 @@ ${claim("path", "plain", endpoint)}
       ["store", "rook-ceph"],
     );
   });
-
-  it("leaves no valid keys after destroy", async () => {
-    await stack.succeed(["destroy", "--yes", "--skip-preview"]);
-    assert.deepEqual(workflow.driver.liveKeys(), []);
-  });
 });

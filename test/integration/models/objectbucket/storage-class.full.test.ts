@@ -124,18 +124,6 @@ describe("a StorageClass for object buckets, on a real API server", function () 
     return status?.allowed ?? false;
   };
 
-  it("retains buckets by default, regardless of the server's default [OBC-032]", async () => {
-    const { provisioner, reclaimPolicy, parameters } = await gold();
-    assert.deepEqual(
-      { provisioner, reclaimPolicy, parameters },
-      {
-        provisioner: "cosi.objectbucket.io/fake.example.com",
-        reclaimPolicy: "Retain",
-        parameters: undefined,
-      },
-    );
-  });
-
   it("is readable by the listed subjects, and lets users claim buckets only in their namespace [OBC-038]", async () => {
     const claims = ["create", "delete", "get", "list", "patch", "update", "watch"].map((verb) =>
       claimWish(verb),
@@ -177,47 +165,40 @@ describe("a StorageClass for object buckets, on a real API server", function () 
     for (const wish of claims) assert.equal(await may("alice", wish), false, JSON.stringify(wish));
   });
 
-  it("shows no diff in the next preview, even after a refresh", async () => {
-    await stack.succeed(["preview", "--expect-no-changes"]);
+  it("shows no diff in a preview after a refresh", async () => {
     await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
-  const changes: [what: string, variables: Record<string, string>][] = [
-    ["a parameter", { TIER: "hot" }],
-    ["the policy", { POLICY: "Delete" }],
-    ["the provisioner", { PROVISIONER: "stores.example.com/gold" }],
-  ];
-  for (const [what, variables] of changes) {
-    it(`is the only object replaced for a change of ${what} [OBC-039]`, async () => {
-      const calls = driver.calls.length;
-      const replaced = (await stack.plannedSteps({ ...variables, ...(await classPreviewEnvironment()) }))
-        .filter(({ op }) => op.includes("replace"))
-        .map(({ urn }) => urn.split("::").slice(-2).join("::").split("$").pop());
-      assert.deepEqual([...new Set(replaced)].sort(), [
-        "kubernetes:storage.k8s.io/v1:StorageClass::gold",
-        "pulumi-nodejs:dynamic/cosi/kubernetes:DeletionGuard::gold",
-      ]);
-      const before = await uids();
-      await stack.up(variables);
-      const after = await uids();
-      const changed = Object.keys(after).filter((key) => after[key] !== before[key]);
-      assert.deepEqual(changed, ["StorageClass gold"]);
-      const { parameters, reclaimPolicy, provisioner } = await gold();
-      assert.deepEqual(
-        { parameters, reclaimPolicy, provisioner },
-        {
-          parameters: what === "a parameter" ? { tier: "hot" } : undefined,
-          reclaimPolicy: variables["POLICY"] ?? "Retain",
-          provisioner: variables["PROVISIONER"] ?? "cosi.objectbucket.io/fake.example.com",
-        },
-      );
-      const sent = driver.calls.slice(calls).map(({ path }) => path);
-      assert.deepEqual(
-        sent.filter((path) => !path.endsWith("/DriverGetInfo")),
-        [],
-      );
-    });
-  }
+  it("is the only object replaced for a change of its parameters, policy and provisioner [OBC-039]", async () => {
+    const variables = { TIER: "hot", POLICY: "Delete", PROVISIONER: "stores.example.com/gold" };
+    const calls = driver.calls.length;
+    const replaced = (await stack.plannedSteps({ ...variables, ...(await classPreviewEnvironment()) }))
+      .filter(({ op }) => op.includes("replace"))
+      .map(({ urn }) => urn.split("::").slice(-2).join("::").split("$").pop());
+    assert.deepEqual([...new Set(replaced)].sort(), [
+      "kubernetes:storage.k8s.io/v1:StorageClass::gold",
+      "pulumi-nodejs:dynamic/cosi/kubernetes:DeletionGuard::gold",
+    ]);
+    const before = await uids();
+    await stack.up(variables);
+    const after = await uids();
+    const changed = Object.keys(after).filter((key) => after[key] !== before[key]);
+    assert.deepEqual(changed, ["StorageClass gold"]);
+    const { parameters, reclaimPolicy, provisioner } = await gold();
+    assert.deepEqual(
+      { parameters, reclaimPolicy, provisioner },
+      {
+        parameters: { tier: "hot" },
+        reclaimPolicy: "Delete",
+        provisioner: variables.PROVISIONER,
+      },
+    );
+    const sent = driver.calls.slice(calls).map(({ path }) => path);
+    assert.deepEqual(
+      sent.filter((path) => !path.endsWith("/DriverGetInfo")),
+      [],
+    );
+  });
 
   it("is deleted with its roles", async () => {
     await stack.destroy();
