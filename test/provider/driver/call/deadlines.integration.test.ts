@@ -10,9 +10,9 @@ import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import type { ErrorCode } from "../../../../provider/util/errors";
 import { driverName } from "../../../support/cosi-v1alpha1";
 import { assertCode, errorWith } from "../../../support/errors";
-import { DriverWorld } from "../../../support/models/driver-world";
+import { DriverFixture, warningsOf } from "../../../support/driver-fixture";
 import { RpcProxy, type RpcName, type RpcStage } from "../../../support/faults/rpc-proxy";
-import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type ProgramStack } from "../../../support/program-stack";
 import { quickSettings } from "../../../support/settings";
 import { eventually } from "../../../support/stub-driver";
 import { closeConnections, ctx } from "../../../support/run";
@@ -29,28 +29,28 @@ type Provisioner = keyof typeof rpcNames;
 
 const provisioner: readonly Provisioner[] = ["create", "grant", "revoke", "delete"];
 
-async function assertLeavesNothing(stack: SmallStack, world: DriverWorld): Promise<void> {
+async function assertLeavesNothing(stack: ProgramStack, fixture: DriverFixture): Promise<void> {
   assertSucceeded(await stack.up());
-  assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
-  assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
+  assert.deepEqual(fixture.counts(), { buckets: 1, keys: 1 });
+  assert.deepEqual(fixture.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
   assertSucceeded(await stack.destroy());
-  assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+  assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
   assert.equal(stack.state().size, 0);
 }
 
 describe("a driver that takes longer than the deadline", function () {
   this.timeout(120_000);
-  let world: DriverWorld;
+  let fixture: DriverFixture;
   let network: RpcProxy;
 
   beforeEach(async () => {
-    world = await new DriverWorld().start();
-    network = await new RpcProxy(world.driver.fake.endpoint).start();
+    fixture = await DriverFixture.start();
+    network = await new RpcProxy(fixture.driver.fake.endpoint).start();
   });
 
   afterEach(async () => {
     network.stop();
-    await world.stop();
+    await fixture.stop();
   });
 
   const settings = (changes: Partial<ConnectionSettings> = {}): ConnectionSettings => ({
@@ -61,7 +61,7 @@ describe("a driver that takes longer than the deadline", function () {
 
   /** Runs the command that sends the RPC; the first replies are held back until after the deadline. */
   async function delayed(
-    stack: SmallStack,
+    stack: ProgramStack,
     rpc: Provisioner,
     stage: RpcStage,
     times: number,
@@ -88,27 +88,27 @@ describe("a driver that takes longer than the deadline", function () {
     it(`once for ${rpcNames[rpc]} has the call cancelled and retried [GRPC-050] [GRPC-078]`, async () => {
       useFakeClock();
       for (const stage of ["before", "after"] as const) {
-        const stack = world.stack(settings());
+        const stack = await fixture.stack(settings());
         const result = await delayed(stack, rpc, stage, 1);
         assertSucceeded(result);
-        assert.equal(result.warnings.length, rpc === "grant" ? 1 : 0, result.warnings.join("\n"));
+        assert.equal(warningsOf(result).length, rpc === "grant" ? 1 : 0, warningsOf(result).join("\n"));
         const sent = attempts(rpc);
         assert.ok(sent.length > 1);
         assert.ok(sent[0]?.cancelled);
         assert.equal(new Set(sent.map(({ body }) => body.toString("hex"))).size, 1);
         // The cancelled call still reaches the driver.
         await eventually("the late call is answered", () => {
-          const known = world.driver.rpcs().filter((done) => done === rpc);
+          const known = fixture.driver.rpcs().filter((done) => done === rpc);
           return known.length === sent.length;
         });
-        await assertLeavesNothing(stack, world);
-        world.driver.forget();
+        await assertLeavesNothing(stack, fixture);
+        fixture.driver.forget();
       }
     });
 
     it(`for every ${rpcNames[rpc]} fails the run with DEADLINE_EXCEEDED without losing state [GRPC-050] [GRPC-051] [GRPC-053]`, async () => {
       useFakeClock();
-      const stack = world.stack(settings({ retryBudgetSeconds: 0.6 }));
+      const stack = await fixture.stack(settings({ retryBudgetSeconds: 0.6 }));
       const { message, stoppedAt, endedAt, startedAt } = await delayed(
         stack,
         rpc,
@@ -128,67 +128,68 @@ describe("a driver that takes longer than the deadline", function () {
       assert.match(message, /callTimeoutSeconds/);
       // The budget, one deadline and a margin for a busy machine.
       assert.ok(endedAt - startedAt < 20_000);
-      assert.equal(stack.state().get(resource)?.failed, rpc === "create" || rpc === "grant");
-      assert.equal(world.counts().buckets, rpc === "delete" ? 0 : 1);
-      assert.equal(world.counts().keys, rpc === "grant" ? 1 : 0);
+      assert.equal(stack.state().get(resource)?.hasInitErrors === true, rpc === "create" || rpc === "grant");
+      assert.equal(fixture.counts().buckets, rpc === "delete" ? 0 : 1);
+      assert.equal(fixture.counts().keys, rpc === "grant" ? 1 : 0);
       if (rpc === "delete" || rpc === "revoke") assertSucceeded(await stack.destroy());
-      await assertLeavesNothing(stack, world);
+      await assertLeavesNothing(stack, fixture);
     });
   }
 });
 
 describe("an endpoint without a working driver", function () {
   this.timeout(120_000);
-  let world: DriverWorld;
+  let fixture: DriverFixture;
   let stop: () => void;
   const sockets = new Set<{ destroy(): void }>();
 
-  beforeEach(() => {
-    world = new DriverWorld();
+  beforeEach(async () => {
+    fixture = await DriverFixture.withStoppedDriver();
     stop = () => undefined;
   });
 
   afterEach(async () => {
     stop();
-    await world.stop();
+    await closeConnections();
+    await fixture.stop();
   });
 
   async function listen(server: net.Server): Promise<void> {
-    server.listen(world.driver.fake.socket);
+    server.listen(fixture.driver.fake.socket);
     await once(server, "listening");
     stop = () => {
       for (const socket of sockets) socket.destroy();
       sockets.clear();
       server.close();
-      fs.rmSync(world.driver.fake.socket, { force: true });
+      fs.rmSync(fixture.driver.fake.socket, { force: true });
     };
   }
 
   const settings = (changes: Partial<ConnectionSettings> = {}): ConnectionSettings => ({
-    ...quickSettings(world.driver.fake.endpoint),
+    ...quickSettings(fixture.driver.fake.endpoint),
     ...changes,
   });
 
   /** The run fails at the connect timeout. The next run succeeds once a driver is listening. */
   async function assertWaitsThenRecovers(
-    stack: SmallStack,
+    stack: ProgramStack,
     text: RegExp,
     next = /driver is running/,
     code: ErrorCode = "DriverUnreachable",
   ): Promise<void> {
     const { stoppedAt, message, startedAt, endedAt } = await stack.up();
     assert.equal(stoppedAt, "driver");
-    assertCode(message, code, text, world.driver.fake.socket, next);
+    assertCode(message, code, text, fixture.driver.fake.socket, next);
     assert.ok(endedAt - startedAt >= 400, "the wait was used");
     assert.ok(endedAt - startedAt < 20_000);
     assert.equal(stack.state().size, 0);
     stop();
-    await world.start();
-    await assertLeavesNothing(stack, world);
+    await fixture.driver.start();
+    await assertLeavesNothing(stack, fixture);
   }
 
   async function leaveDeadSocket(): Promise<void> {
-    const { socket } = world.driver.fake;
+    const { socket } = fixture.driver.fake;
     await listen(net.createServer());
     // Node would remove the file, but a killed process leaves it.
     fs.renameSync(socket, `${socket}.kept`);
@@ -204,7 +205,7 @@ describe("an endpoint without a working driver", function () {
     useFakeClock();
     await listen(net.createServer((socket) => sockets.add(socket.on("error", () => undefined))));
     await assertWaitsThenRecovers(
-      world.stack(settings(brief)),
+      await fixture.stack(settings(brief)),
       / unix:\S+ within 0\.5 s: .*not respond to gRPC.*\nDriverGetInfo: UNAVAILABLE /,
     );
   });
@@ -213,7 +214,7 @@ describe("an endpoint without a working driver", function () {
     useFakeClock();
     await listen(net.createServer((socket) => socket.destroy()));
     await assertWaitsThenRecovers(
-      world.stack(settings(brief)),
+      await fixture.stack(settings(brief)),
       /could not connect .*unix:\S+ within 0\.5 s.*\nDriverGetInfo: UNAVAILABLE /,
     );
   });
@@ -227,7 +228,7 @@ describe("an endpoint without a working driver", function () {
       }),
     );
     await assertWaitsThenRecovers(
-      world.stack(settings(brief)),
+      await fixture.stack(settings(brief)),
       /^\[DriverUnreachable\] .*\nDriverGetInfo: UNAVAILABLE /,
     );
   });
@@ -238,7 +239,7 @@ describe("an endpoint without a working driver", function () {
     server.on("session", (session) => sockets.add(session));
     await listen(server);
     await assertWaitsThenRecovers(
-      world.stack(settings(brief)),
+      await fixture.stack(settings(brief)),
       /\nDriverGetInfo: DEADLINE_EXCEEDED /,
       /driver is running/,
       "DriverCallFailed",
@@ -247,23 +248,23 @@ describe("an endpoint without a working driver", function () {
 
   it("is a stale socket until a driver starts: the run waits [GRPC-087] [GRPC-088]", async () => {
     await leaveDeadSocket();
-    const stack = world.stack(settings());
+    const stack = await fixture.stack(settings());
     const running = stack.up();
     await sleep(400);
-    fs.rmSync(world.driver.fake.socket);
-    await world.start();
+    fs.rmSync(fixture.driver.fake.socket);
+    await fixture.driver.start();
     assertSucceeded(await running);
-    await assertLeavesNothing(stack, world);
+    await assertLeavesNothing(stack, fixture);
   });
 
   it("remains a stale socket: the error reports a refused connection [GRPC-087]", async () => {
     useFakeClock();
     await leaveDeadSocket();
     stop = () => {
-      fs.rmSync(world.driver.fake.socket);
+      fs.rmSync(fixture.driver.fake.socket);
     };
     await assertWaitsThenRecovers(
-      world.stack(settings(brief)),
+      await fixture.stack(settings(brief)),
       / unix:\S+ within 0\.5 s: connect ECONNREFUSED .*\nDriverGetInfo: UNAVAILABLE /,
     );
   });
@@ -271,7 +272,7 @@ describe("an endpoint without a working driver", function () {
   for (const what of ["file", "folder"] as const) {
     it(`is a ${what}: the error reports that it is not a socket and suggests a remedy [GRPC-062] [GRPC-087]`, async () => {
       useFakeClock();
-      const { socket } = world.driver.fake;
+      const { socket } = fixture.driver.fake;
       if (what === "file") fs.writeFileSync(socket, "");
       else fs.mkdirSync(socket);
       stop = () => {
@@ -280,17 +281,18 @@ describe("an endpoint without a working driver", function () {
       const text = new RegExp(
         `^\\[DriverUnreachable\\] could not connect to unix:\\S+ within 0\\.5 s: it is a ${what}, not a socket.*\\nDriverGetInfo: UNAVAILABLE `,
       );
-      await assertWaitsThenRecovers(world.stack(settings(brief)), text, mendPath);
+      await assertWaitsThenRecovers(await fixture.stack(settings(brief)), text, mendPath);
     });
   }
 
   it("has a file as its parent: the error reports this [GRPC-062] [GRPC-087]", async () => {
-    const { socket } = world.driver.fake;
+    const { socket } = fixture.driver.fake;
     fs.writeFileSync(socket, "");
     stop = () => {
       fs.rmSync(socket, { force: true });
     };
-    const { message } = await world.stack(settings({ ...brief, endpoint: `unix://${socket}/x.sock` })).up();
+    const stack = await fixture.stack(settings({ ...brief, endpoint: `unix://${socket}/x.sock` }));
+    const { message } = await stack.up();
     assertCode(message, "DriverUnreachable", "no socket", "within 0.5 s: ENOTDIR");
   });
 
@@ -328,29 +330,29 @@ describe("an endpoint without a working driver", function () {
     it(`is a driver whose ${what} belongs to another user: the error says what to do [GRPC-062] [GRPC-087]`, async function () {
       useFakeClock();
       if (process.getuid?.() !== 0) this.skip();
-      await world.start();
-      const { socket } = world.driver.fake;
-      const stack = world.stack(settings());
+      await fixture.driver.start();
+      const { socket } = fixture.driver.fake;
+      const stack = await fixture.stack(settings());
       assertSucceeded(await stack.up());
       assertSucceeded(await stack.destroy());
-      await closeConnections();
+      const second = await fixture.stack(settings(brief));
       fs.chmodSync(socket, socketMode);
       fs.chmodSync(path.dirname(socket), folderMode);
-      const { message, stoppedAt } = await asNobody(() => world.stack(settings(brief)).up());
+      const { message, stoppedAt } = await asNobody(() => second.up());
       assert.equal(stoppedAt, "driver");
       assertCode(message, "DriverUnreachable", text, permit);
     });
   }
 
   it("does not exist until a driver starts: up and destroy wait [GRPC-087]", async () => {
-    const stack = world.stack(settings());
+    const stack = await fixture.stack(settings());
     for (const command of [() => stack.up(), () => stack.destroy()]) {
-      world.driver.fake.kill();
+      fixture.driver.fake.kill();
       const running = command();
       await sleep(400);
-      await world.start();
+      await fixture.driver.start();
       assertSucceeded(await running);
     }
-    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+    assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
   });
 });

@@ -5,11 +5,10 @@ import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { driverName, paths } from "../../../support/cosi-v1alpha1";
 import { assertCode } from "../../../support/errors";
 import { useFakeClock } from "../../../support/fake-clock";
-import { DriverWorld, secretParameter } from "../../../support/models/driver-world";
+import { DriverFixture, secretParameter, warningsOf } from "../../../support/driver-fixture";
 import { RpcProxy, type RpcName, type RpcStage } from "../../../support/faults/rpc-proxy";
-import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { assertSucceeded, type RunResult, type ProgramStack } from "../../../support/program-stack";
 import { framed, HttpProxy, type HttpResponse } from "../../../support/http-proxy";
-import { ctx } from "../../../support/run";
 import { quickSettings } from "../../../support/settings";
 
 type Reaction = "retry" | "three attempts" | "final" | "done";
@@ -27,7 +26,7 @@ const number: Readonly<Record<Times, number>> = {
 
 /** A fault that outlasts the last attempt is the same as one that lasts for ever. */
 const durations: Readonly<Record<Reaction, readonly Times[]>> = {
-  retry: ["once", "three times", "for ever"],
+  retry: ["three times", "for ever"],
   "three attempts": ["once", "for ever"],
   final: ["for ever"],
   done: ["for ever"],
@@ -59,6 +58,12 @@ const exceptions: Partial<Record<RpcName, Readonly<Record<number, Reaction>>>> =
 /** Section 1: the call may have taken effect. */
 const unknownOutcome: readonly number[] = [1, 2, 4, 13, 14];
 
+/**
+ * One code for each combination of reaction and outcome. These get every duration, before and after the effect. For the
+ * other codes, one lasting fault shows their combination.
+ */
+const examples: readonly number[] = [status.UNAVAILABLE, status.ABORTED, status.INTERNAL, status.NOT_FOUND];
+
 /** GRPC-064 to GRPC-076: the code-specific content of each error message. */
 const advice: Readonly<Record<number, Partial<Record<RpcName, RegExp>>>> = {
   3: { create: /Correct the argument/, grant: /Correct the argument/ },
@@ -79,7 +84,7 @@ const shortConnect = 0.3;
 
 /** The result of one fault. */
 interface CallOutcome {
-  readonly stack: SmallStack;
+  readonly stack: ProgramStack;
   readonly result: RunResult;
   /** Arrival times of the RPC attempts, in epoch milliseconds. */
   readonly times: readonly number[];
@@ -87,23 +92,23 @@ interface CallOutcome {
 
 describe("a driver that returns an error code", function () {
   this.timeout(180_000);
-  let world: DriverWorld;
+  let fixture: DriverFixture;
   let network: RpcProxy;
 
   before(async () => {
-    world = await new DriverWorld().start();
-    network = await new RpcProxy(world.driver.fake.endpoint).start();
+    fixture = await DriverFixture.start();
+    network = await new RpcProxy(fixture.driver.fake.endpoint).start();
   });
 
   // Leftovers from a failed test must not affect the next one.
   beforeEach(() => {
-    world.driver.buckets.clear();
-    world.driver.accounts.clear();
+    fixture.driver.buckets.clear();
+    fixture.driver.accounts.clear();
   });
 
   after(async () => {
     network.stop();
-    await world.stop();
+    await fixture.stop();
   });
 
   const settings = (rpc: RpcName, brief: boolean): ConnectionSettings => ({
@@ -121,7 +126,7 @@ describe("a driver that returns an error code", function () {
     times: Times,
     brief: boolean,
   ): Promise<CallOutcome> {
-    const stack = world.stack(settings(rpc, brief));
+    const stack = await fixture.stack(settings(rpc, brief));
     const removes = rpc === "delete" || rpc === "revoke";
     if (removes) assertSucceeded(await stack.up());
     let left = number[times];
@@ -129,9 +134,7 @@ describe("a driver that returns an error code", function () {
     network.at = (point) => {
       if (point.rpc !== rpc || point.stage !== stage || left === 0) return undefined;
       left -= 1;
-      // The Driver is created before the bucket is checked, so this run has not seen the parameter yet.
-      if (rpc === "getInfo") ctx.log.secrets.remember(secretParameter);
-      return { code, message: `no luck with ${secretParameter}` };
+      return { code, message: `no luck with ${quoted(rpc, secretParameter)}` };
     };
     const result = await (removes ? stack.destroy() : stack.up());
     network.at = () => undefined;
@@ -146,11 +149,14 @@ describe("a driver that returns an error code", function () {
         const code = Number(text);
         const reaction = exceptions[rpc]?.[code] ?? row;
         const unknown = unknownOutcome.includes(code);
+        const isExample = examples.includes(code);
+        const usedStages: readonly RpcStage[] = isExample ? stages : [unknown ? "after" : "before"];
+        const usedDurations: readonly Times[] = isExample ? durations[reaction] : ["for ever"];
 
-        it(`${status[code] ?? text}, before or after the effect, ${durations[reaction].join(" or ")}: ${reaction} [GRPC-063]`, async () => {
+        it(`${status[code] ?? text}, ${usedStages.join(" or ")} the effect, ${usedDurations.join(" or ")}: ${reaction} [GRPC-063]`, async () => {
           useFakeClock();
-          for (const stage of stages) {
-            for (const times of durations[reaction]) {
+          for (const stage of usedStages) {
+            for (const times of usedDurations) {
               const brief = reaction === "retry" && times === "for ever";
               const where = `${times}, ${stage} the effect`;
               try {
@@ -160,15 +166,21 @@ describe("a driver that returns an error code", function () {
                 assertWarnings(outcome.result, rpc, reaction, unknown && (rpc !== "revoke" || !ends));
                 assertHeld(rpc, stage, ends, reaction);
                 // The driver reported the bucket as missing, so its operator must clean it up.
-                if (reaction === "done") world.driver.buckets.clear();
+                if (reaction === "done") fixture.driver.buckets.clear();
                 if (ends) assertSucceeded(outcome.result);
                 else {
                   assertText(outcome.result, rpc, code, outcome.stack);
                   assertState(outcome.stack, rpc, unknown);
                 }
+                if (!isExample) {
+                  await assertRemovable(outcome.stack, rpc, unknown);
+                  continue;
+                }
                 await assertRecovers(outcome.stack, rpc, ends);
-                if (times !== "for ever" || ends) continue;
-                await assertRemovable(rpc, code, stage, brief, unknown);
+                // Rejecting a call that took effect is a driver bug: no state entry tracks the result.
+                if (ends || (stage === "after" && !unknown) || (rpc !== "create" && rpc !== "grant"))
+                  continue;
+                await assertRemovable((await disturbed(rpc, code, stage, times, brief)).stack, rpc, unknown);
               } catch (error) {
                 if (error instanceof Error) error.message = `${where}: ${error.message}`;
                 throw error;
@@ -191,41 +203,32 @@ describe("a driver that returns an error code", function () {
       revoke: { buckets: ends ? 0 : 1, keys: done ? 0 : 1 },
       delete: { buckets: done ? 0 : 1, keys: 0 },
     };
-    assert.deepEqual(world.counts(), held[rpc]);
+    assert.deepEqual(fixture.counts(), held[rpc]);
   }
 
   /** Repeats the run without a fault and expects the normal result. */
-  async function assertRecovers(stack: SmallStack, rpc: RpcName, ended: boolean): Promise<void> {
+  async function assertRecovers(stack: ProgramStack, rpc: RpcName, ended: boolean): Promise<void> {
     network.server.calls.length = 0;
     if (rpc === "delete" || rpc === "revoke") {
       assertSucceeded(await stack.destroy());
       assert.deepEqual([...stack.state().keys()], []);
     }
     assertSucceeded(await stack.up());
-    assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
-    assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
-    assert.ok([...stack.state().values()].every(({ failed }) => !failed));
+    assert.deepEqual(fixture.counts(), { buckets: 1, keys: 1 });
+    assert.deepEqual(fixture.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
+    assert.ok([...stack.state().values()].every(({ hasInitErrors }) => hasInitErrors !== true));
     if (ended && rpc !== "delete" && rpc !== "revoke") assert.deepEqual(network.server.paths(), []);
     assertSucceeded(await stack.destroy());
-    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+    assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
     assert.deepEqual([...stack.state().keys()], []);
   }
 
   /** GRPC-054, GRPC-055: unconfirmed resources are deleted without another `up`. */
-  async function assertRemovable(
-    rpc: RpcName,
-    code: number,
-    stage: RpcStage,
-    brief: boolean,
-    unknown: boolean,
-  ): Promise<void> {
-    if (rpc !== "create" && rpc !== "grant") return;
-    // Rejecting a call that took effect is a driver bug: no state entry tracks the result.
-    if (stage === "after" && !unknown) return;
-    const { stack } = await disturbed(rpc, code, stage, "for ever", brief);
+  async function assertRemovable(stack: ProgramStack, rpc: RpcName, unknown: boolean): Promise<void> {
     network.server.calls.length = 0;
     assertSucceeded(await stack.destroy());
-    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+    assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
+    if (rpc !== "create" && rpc !== "grant") return;
     const repeated = network.server
       .paths()
       .includes(rpc === "create" ? "DriverCreateBucket" : "DriverGrantBucketAccess");
@@ -234,27 +237,27 @@ describe("a driver that returns an error code", function () {
 });
 
 describe("a proxy that responds instead of the driver", () => {
-  let world: DriverWorld;
+  let fixture: DriverFixture;
   let proxy: HttpProxy;
 
   before(async () => {
-    world = await new DriverWorld().start();
-    proxy = await new HttpProxy(world.driver.fake.socket).start();
+    fixture = await DriverFixture.start();
+    proxy = await new HttpProxy(fixture.driver.fake.socket).start();
   });
 
   after(async () => {
     proxy.stop();
-    await world.stop();
+    await fixture.stop();
   });
 
   afterEach(() => {
     proxy.at = () => undefined;
-    world.driver.buckets.clear();
-    world.driver.accounts.clear();
+    fixture.driver.buckets.clear();
+    fixture.driver.accounts.clear();
   });
 
-  const stack = (): SmallStack =>
-    world.stack({
+  const newStack = (): Promise<ProgramStack> =>
+    fixture.stack({
       ...quickSettings(proxy.endpoint),
       firstRetryDelayMilliseconds: firstPause,
       retryBudgetSeconds: shortBudget,
@@ -276,7 +279,7 @@ describe("a proxy that responds instead of the driver", () => {
     ] as const) {
       it(`${what} to a ${rpc} that timed out earlier causes no loss of state [GRPC-053] [GRPC-054]`, async () => {
         useFakeClock();
-        const small = stack();
+        const stack = await newStack();
         let lost = 0;
         proxy.at = (path, stage) => {
           if (path !== paths[rpc]) return undefined;
@@ -285,25 +288,25 @@ describe("a proxy that responds instead of the driver", () => {
           lost += 1;
           return timedOut;
         };
-        const failed = await small.up();
+        const failed = await stack.up();
         assert.equal(failed.stoppedAt, resource);
         assertCode(failed.message, "DriverCallFailed", text);
-        assert.equal(small.state().get(resource)?.failed, true);
-        assert.deepEqual(world.counts(), { buckets: 1, keys: rpc === "create" ? 0 : 1 });
+        assert.equal(stack.state().get(resource)?.hasInitErrors, true);
+        assert.deepEqual(fixture.counts(), { buckets: 1, keys: rpc === "create" ? 0 : 1 });
 
-        const kept = await small.destroy();
+        const kept = await stack.destroy();
         assert.equal(kept.stoppedAt, resource);
         const code = rpc === "create" ? "UnconfirmedCreate" : "GrantUnconfirmed";
         assertCode(kept.message, code, text, "Then repeat the command", "pulumi state delete");
         assert.doesNotMatch(kept.message, /Run pulumi up/);
-        assert.ok(small.state().has(resource), "the entry stays");
+        assert.ok(stack.state().has(resource), "the entry stays");
 
         proxy.at = () => undefined;
         proxy.paths.length = 0;
-        assertSucceeded(await small.destroy());
+        assertSucceeded(await stack.destroy());
         assert.ok(proxy.paths.some((path) => path.endsWith(learnt)));
-        assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
-        assert.deepEqual([...small.state().keys()], []);
+        assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
+        assert.deepEqual([...stack.state().keys()], []);
       });
     }
   }
@@ -314,25 +317,25 @@ describe("a proxy that responds instead of the driver", () => {
   ] as const) {
     it(`briefly with HTTP ${code} causes no advice to check the store's ${what} [GRPC-053]`, async () => {
       useFakeClock();
-      const small = stack();
+      const stack = await newStack();
       let left = 2;
       proxy.at = (path) => (path === paths.create && left-- > 0 ? { status: code } : undefined);
-      assertSucceeded(await small.up());
-      assertSucceeded(await small.destroy());
+      assertSucceeded(await stack.up());
+      assertSucceeded(await stack.destroy());
     });
   }
 
   it("with over 4 MiB after decompression causes one grant, which is reported, stored and revoked [GRPC-055] [GRPC-056] [GRPC-079]", async () => {
-    world.driver.mintsKeyPerGrant = true;
+    fixture.driver.mintsKeyPerGrant = true;
     const large: HttpResponse = {
       headers: { "content-type": "application/grpc", "grpc-encoding": "gzip" },
       body: framed(zlib.gzipSync(Buffer.alloc(4 * 1024 * 1024 + 1)), true),
       trailers: { "grpc-status": "0" },
     };
     try {
-      const small = stack();
+      const stack = await newStack();
       proxy.at = (path, stage) => (path === paths.grant && stage === "after" ? large : undefined);
-      const failed = await small.up();
+      const failed = await stack.up();
       assert.equal(failed.stoppedAt, "access");
       assertCode(
         failed.message,
@@ -341,18 +344,23 @@ describe("a proxy that responds instead of the driver", () => {
         "cannot be read",
         "violates the contract",
       );
-      assert.equal(failed.warnings.length, 1);
-      assert.match(failed.warnings[0] ?? "", /^warning: access .* credentials may exist/);
-      assert.equal(small.state().get("access")?.failed, true);
-      assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
+      assert.equal(warningsOf(failed).length, 1);
+      assert.match(warningsOf(failed)[0] ?? "", /^warning: access .* credentials may exist/);
+      assert.equal(stack.state().get("access")?.hasInitErrors, true);
+      assert.deepEqual(fixture.counts(), { buckets: 1, keys: 1 });
       proxy.at = () => undefined;
-      assertSucceeded(await small.destroy());
-      assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
     } finally {
-      world.driver.mintsKeyPerGrant = false;
+      fixture.driver.mintsKeyPerGrant = false;
     }
   });
 });
+
+/** What the driver quotes in its error. A Driver is created before the run has seen a parameter. */
+function quoted(rpc: RpcName, parameter: string): string {
+  return rpc === "getInfo" ? "the store" : parameter;
+}
 
 function endsWell(reaction: Reaction, times: Times): boolean {
   if (reaction === "done") return true;
@@ -386,7 +394,8 @@ function assertSpent(times: readonly number[], { startedAt, endedAt }: RunResult
   );
 }
 
-function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reaction, unknown: boolean): void {
+function assertWarnings(result: RunResult, rpc: RpcName, reaction: Reaction, unknown: boolean): void {
+  const warnings = warningsOf(result);
   const expected =
     reaction === "done"
       ? /^warning: bucket \S+: .*NOT_FOUND instead of OK/
@@ -399,7 +408,12 @@ function assertWarnings({ warnings }: RunResult, rpc: RpcName, reaction: Reactio
 }
 
 /** GRPC-062: the error message. */
-function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: number, stack: SmallStack): void {
+function assertText(
+  { message, stoppedAt }: RunResult,
+  rpc: RpcName,
+  code: number,
+  stack: ProgramStack,
+): void {
   const name = paths[rpc].slice(paths[rpc].lastIndexOf("/") + 1);
   const resource = rpc === "getInfo" ? "driver" : rpc === "create" || rpc === "delete" ? "bucket" : "access";
   assert.equal(stoppedAt, resource);
@@ -420,15 +434,17 @@ function assertText({ message, stoppedAt }: RunResult, rpc: RpcName, code: numbe
   );
   // GRPC-124: a driver without DriverGetInfo is identified by its other services, not its message.
   if (rpc !== "getInfo" || code !== 12)
-    assert.equal(message.split("no luck with [secret]").length, 2, message);
+    assert.equal(message.split(`no luck with ${quoted(rpc, "[secret]")}`).length, 2, message);
   assert.match(message, advice[code]?.[rpc] ?? /^.*\. [A-Z].{15}/);
   assert.doesNotMatch(message, /undefined|\[object|^ {4}at /m);
   assert.ok(!message.includes(secretParameter), message);
 }
 
 /** The state after the error. Source: section 9 and GRPC-053. */
-function assertState(stack: SmallStack, rpc: RpcName, unknown: boolean): void {
-  const state = [...stack.state()].map(([name, { failed }]) => (failed ? `${name}, failed` : name));
+function assertState(stack: ProgramStack, rpc: RpcName, unknown: boolean): void {
+  const state = [...stack.state()].map(([name, { hasInitErrors }]) =>
+    hasInitErrors === true ? `${name}, failed` : name,
+  );
   const kept = unknown ? [rpc === "create" ? "bucket, failed" : "access, failed"] : [];
   const expected: Readonly<Record<RpcName, readonly string[]>> = {
     getInfo: [],

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { ConnectionSettings } from "../../../../provider/driver/settings";
 import { driverName } from "../../../support/cosi-v1alpha1";
-import { DriverWorld } from "../../../support/models/driver-world";
-import { assertSucceeded, type RunResult, type SmallStack } from "../../../support/faults/small-stack";
+import { DriverFixture, warningsOf } from "../../../support/driver-fixture";
+import { assertSucceeded, type RunResult, type ProgramStack } from "../../../support/program-stack";
 import { goaway, SocketProxy } from "../../../support/faults/socket-proxy";
 import { quickSettings } from "../../../support/settings";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
@@ -28,16 +28,16 @@ const leak = /^warning: access \S+: .*credentials may exist at driver fake\.exam
 
 describe("a connection that breaks", function () {
   this.timeout(120_000);
-  let world: DriverWorld;
+  let fixture: DriverFixture;
   let network: SocketProxy;
 
   beforeEach(async () => {
-    world = await new DriverWorld().start();
-    network = await new SocketProxy(world.driver.fake.socket).start();
+    fixture = await DriverFixture.start();
+    network = await new SocketProxy(fixture.driver.fake.socket).start();
   });
 
   afterEach(async () => {
-    await world.stop();
+    await fixture.stop();
     await network.stop();
   });
 
@@ -48,7 +48,7 @@ describe("a connection that breaks", function () {
 
   /** Runs the command that sends the RPC. The test controls the time between effect and response. */
   async function during(
-    stack: SmallStack,
+    stack: ProgramStack,
     rpc: Rpc,
     onRequest: (earlier: number) => void,
     when: "received" | "done" = "done",
@@ -56,12 +56,12 @@ describe("a connection that breaks", function () {
     const removes = rpc === "delete" || rpc === "revoke";
     if (removes && stack.state().size === 0) assertSucceeded(await stack.up());
     let earlier = 0;
-    const off = world.driver.on(when, (call) => {
+    const off = fixture.driver.on(when, (call) => {
       if (call.rpc === rpc) onRequest(earlier++);
       return Promise.resolve(undefined);
     });
     try {
-      world.driver.forget();
+      fixture.driver.forget();
       return await (removes ? stack.destroy() : stack.up());
     } finally {
       off();
@@ -70,21 +70,21 @@ describe("a connection that breaks", function () {
   }
 
   /** How often the RPC was sent in the last run. */
-  const sent = (rpc: Rpc): number => world.driver.rpcs().filter((known) => known === rpc).length;
+  const sent = (rpc: Rpc): number => fixture.driver.rpcs().filter((known) => known === rpc).length;
 
-  async function assertLeavesNothing(stack: SmallStack): Promise<void> {
+  async function assertLeavesNothing(stack: ProgramStack): Promise<void> {
     assertSucceeded(await stack.up());
-    assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
-    assert.deepEqual(world.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
+    assert.deepEqual(fixture.counts(), { buckets: 1, keys: 1 });
+    assert.deepEqual(fixture.driver.liveKeys(), [stack.outputs("access")["accessKeyId"]]);
     assertSucceeded(await stack.destroy());
-    assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+    assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
     assert.equal(stack.state().size, 0);
   }
 
   for (const rpc of rpcs) {
     it(`at any byte of the response to ${rpcNames[rpc]} causes a retry [GRPC-088]`, async () => {
       for (const [where, forward] of Object.entries(cuts)) {
-        const stack = world.stack(settings());
+        const stack = await fixture.stack(settings());
         const result = await during(stack, rpc, (earlier) => {
           if (earlier === 0) network.failNextResponse({ forward, fault: "cut" });
         });
@@ -97,7 +97,7 @@ describe("a connection that breaks", function () {
 
     it(`by stalling on ${rpcNames[rpc]} is replaced after the deadline [GRPC-078]`, async () => {
       useFakeClock();
-      const stack = world.stack(settings({ callTimeoutSeconds: 0.5 }));
+      const stack = await fixture.stack(settings({ callTimeoutSeconds: 0.5 }));
       const result = await during(stack, rpc, (earlier) => {
         if (earlier === 0) network.failNextResponse({ forward: () => 5, fault: "stall" });
       });
@@ -115,39 +115,39 @@ describe("a connection that breaks", function () {
         useFakeClock();
         const brief = settings({ callTimeoutSeconds: 0.3, retryBudgetSeconds: 0.5 });
         for (const second of ["up", "destroy"] as const) {
-          const stack = world.stack(brief);
+          const stack = await fixture.stack(brief);
           const result = await during(stack, rpc, () => {
             network.failNextResponse({ forward: () => 5, fault });
           });
           assertText(result, stack, rpc);
           if (rpc === "create" || rpc === "grant") {
             const name = rpc === "create" ? "bucket" : "access";
-            assert.equal(stack.state().get(name)?.failed, true, "kept as failed");
-            assert.deepEqual(world.counts(), { buckets: 1, keys: rpc === "grant" ? 1 : 0 });
+            assert.equal(stack.state().get(name)?.hasInitErrors, true, "kept as failed");
+            assert.deepEqual(fixture.counts(), { buckets: 1, keys: rpc === "grant" ? 1 : 0 });
             if (second === "destroy") assertSucceeded(await stack.destroy());
           } else {
-            assert.deepEqual(world.counts(), { buckets: rpc === "delete" ? 0 : 1, keys: 0 });
+            assert.deepEqual(fixture.counts(), { buckets: rpc === "delete" ? 0 : 1, keys: 0 });
             assertSucceeded(await stack.destroy());
           }
-          if (second === "destroy") assert.deepEqual(world.counts(), { buckets: 0, keys: 0 });
+          if (second === "destroy") assert.deepEqual(fixture.counts(), { buckets: 0, keys: 0 });
           await assertLeavesNothing(stack);
         }
       });
     }
 
     it(`with a GOAWAY during ${rpcNames[rpc]} still delivers the response`, async () => {
-      const stack = world.stack(settings());
+      const stack = await fixture.stack(settings());
       const result = await during(stack, rpc, () => {
         network.inject(goaway(2 ** 31 - 1));
       });
       assertSucceeded(result);
-      assert.deepEqual(result.warnings, []);
+      assert.deepEqual(warningsOf(result), []);
       assert.equal(sent(rpc), 1);
       await assertLeavesNothing(stack);
     });
 
     it(`with a GOAWAY that excludes ${rpcNames[rpc]} causes a retry`, async () => {
-      const stack = world.stack(settings());
+      const stack = await fixture.stack(settings());
       const result = await during(stack, rpc, (earlier) => {
         if (earlier === 0) network.inject(goaway(1));
       });
@@ -160,13 +160,14 @@ describe("a connection that breaks", function () {
 });
 
 /** GRPC-056. */
-function assertLeakWarning({ warnings }: RunResult, rpc: Rpc): void {
+function assertLeakWarning(result: RunResult, rpc: Rpc): void {
+  const warnings = warningsOf(result);
   assert.equal(warnings.length, rpc === "grant" ? 1 : 0, warnings.join("\n"));
   if (rpc === "grant") assert.match(warnings[0] ?? "", leak);
 }
 
 /** GRPC-062: the error message. */
-function assertText({ message, stoppedAt }: RunResult, stack: SmallStack, rpc: Rpc): void {
+function assertText({ message, stoppedAt }: RunResult, stack: ProgramStack, rpc: Rpc): void {
   const resource = rpc === "create" || rpc === "delete" ? "bucket" : "access";
   assert.equal(stoppedAt, resource);
   assert.match(
