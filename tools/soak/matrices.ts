@@ -2,7 +2,7 @@ import { basename, join } from "node:path";
 import { errorText } from "../../provider/util/error-text";
 import { pointsVariable } from "../../test/support/faults/sample";
 import { subjects } from "../../test/support/recovery/kills/subjects";
-import { soakFiles, testFiles, tierOf } from "../../test/tiers";
+import { soakFiles, testFiles } from "../../test/tiers";
 import { closureOf, importGraph } from "../setup/import-graph";
 import { runMocha } from "../setup/mocha-run";
 import type { SoakOptions } from "./options";
@@ -25,10 +25,13 @@ export async function* soakMatrices({ matrices, models, title }: SoakOptions): A
   }
 }
 
-/** The soak files and those that take a sample, unless their path names another API model than the given ones. */
+/**
+ * The soak files and those that take a sample of points or models, unless their path names another API model than the
+ * given ones.
+ */
 export async function matrixFiles(models: readonly string[]): Promise<string[]> {
   const others = subjects.flatMap(({ name }) => (models.includes(name) ? [] : name.replace("-v1alpha1", "")));
-  const files = testFiles("test:full").filter((file) => tierOf(file) === "test:full");
+  const files = testFiles("test:full").filter((file) => file.startsWith("test/integration/"));
   const graph = await importGraph(root, files);
   const sampled = files.filter((file) => closureOf(file, (each) => graph.get(each)).has(SAMPLER));
   return [...sampled, ...soakFiles()].filter((file) => !others.some((name) => file.includes(name)));

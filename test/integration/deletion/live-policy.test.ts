@@ -1,15 +1,14 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
+import { decodeState } from "../../../provider/pulumi/state-properties";
 import { crdsOf } from "../../../provider/resources/model-registry";
 import type { BucketObjects } from "../../../provider/lifecycle/model";
 import { assertCode } from "../../support/errors";
-import { modelWorlds, type World } from "../../support/models/model-worlds";
-import { assertSucceeded, type SmallStack } from "../../support/faults/small-stack";
-import type { Properties } from "../../support/lifecycle";
-import { StoringFake } from "../../support/models/storing-fake";
-import { cluster } from "../../support/kubernetes/shared-cluster";
+import { includesFrozenModels } from "../../support/faults/sample";
+import { addClaimArgument, annotatedModels, type AnyFixture } from "../../support/models/annotated-models";
+import { assertSucceeded, type ProgramStack } from "../../support/program-stack";
 
-/** By model: the kind that records the policy, its field, and the input that names an existing bucket. */
+/** By model: the kind that records the policy, its field and argument, and the input that names an existing bucket. */
 const expectations: Readonly<Record<string, readonly [string, string, RegExp]>> = {
   "objectstorage.k8s.io/v1alpha1": ["Bucket", "deletionPolicy", /static Bucket with existingBucketId/],
   "Deployment Interface": ["Deployment", "deletionPolicy", /static Deployment with existingDeploymentId/],
@@ -18,40 +17,32 @@ const expectations: Readonly<Record<string, readonly [string, string, RegExp]>> 
   "objectbucket.io/v1alpha1": ["ObjectBucket", "reclaimPolicy", /set onExistingBucket to "adopt"/],
 };
 
-for (const { model, start } of modelWorlds) {
+for (const { model, start, isFrozen } of annotatedModels) {
   describe(`data retention (${model})`, function () {
     this.timeout(120_000);
     const [kind, field, advice] = expectations[model] ?? assert.fail(model);
     const resource = kind === "Deployment" ? "deployment" : "bucket";
-    let world: World;
-    let stack: SmallStack;
+    let fixture: AnyFixture;
+    let stack: ProgramStack;
 
     before(async () => {
-      world = await start();
+      fixture = await start();
     });
-    after(() => world.stop());
+    after(() => fixture.stop());
     beforeEach(async () => {
-      world.reset();
-      ({ stack } = await world.createStack());
+      fixture.reset();
+      ({ stack } = await fixture.stack());
     });
 
     async function setLivePolicy(policy: string): Promise<void> {
-      const objects = stack.outputs(resource)["objects"] as BucketObjects;
+      const objects = decodeState(stack.outputs(resource))["objects"] as BucketObjects;
       const { spec } = crdsOf(objects.model).find((crd) => crd.spec.names.kind === kind) ?? assert.fail(kind);
       const target = { apiVersion: `${spec.group}/v1alpha1`, kind, plural: spec.names.plural };
-      await (await cluster()).client.patch(target, objects.bucket, { spec: { [field]: policy } });
+      await fixture.cluster.client.patch(target, objects.bucket, { spec: { [field]: policy } });
     }
 
-    async function updateBucket(changes: Properties): Promise<void> {
-      stack = stack.withProgram(
-        stack
-          .resources()
-          .map((one) =>
-            one.name === resource
-              ? { ...one, inputs: (...args) => ({ ...one.inputs(...args), ...changes }) }
-              : one,
-          ),
-      );
+    async function updateClaim(argument: string): Promise<void> {
+      addClaimArgument(stack, argument);
       assertSucceeded(await stack.up());
     }
 
@@ -59,24 +50,25 @@ for (const { model, start } of modelWorlds) {
       assertSucceeded(await stack.up());
       await setLivePolicy("Retain");
       assert.match((await stack.refresh()).warnings.join(), /"Retain" wins/);
-      await updateBucket({ protectData: false });
+      await updateClaim("protectData: false");
       const destroyed = await stack.destroy();
       assertSucceeded(destroyed);
       assert.match(destroyed.warnings.join(), /Retain/);
-      assert.deepEqual([world.driver.buckets.size, world.driver.accounts.size], [1, 0]);
+      assert.deepEqual([fixture.driver.buckets.size, fixture.driver.accounts.size], [1, 0]);
     });
+
+    if (isFrozen && !includesFrozenModels) return;
 
     it("keeps the data if the live object says Delete and the state says Retain", async () => {
       assertSucceeded(await stack.up());
-      await updateBucket({ deletionPolicy: "Retain", ownDeletionPolicy: true });
+      await updateClaim(`${field}: "Retain"`);
       await setLivePolicy("Delete");
       assertSucceeded(await stack.destroy());
-      assert.deepEqual([world.driver.buckets.size, world.driver.accounts.size], [1, 0]);
+      assert.deepEqual([fixture.driver.buckets.size, fixture.driver.accounts.size], [1, 0]);
     });
 
     it("recommends this model's inputs if the bucket's name is taken", async () => {
-      assert.ok(world.driver instanceof StoringFake);
-      world.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
+      fixture.driver.reject("create", { code: status.ALREADY_EXISTS, message: "taken" });
       assertCode((await stack.up()).message, "BucketAlreadyExists", advice);
       assertSucceeded(await stack.destroy());
     });

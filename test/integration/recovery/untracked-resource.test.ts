@@ -5,9 +5,9 @@ import {
   finalizers,
 } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { assertCode } from "../../support/errors";
-import { ClaimWorld, type ClaimStack } from "../../support/models/objectstorage/world";
+import { ObjectStorageFixture, type ClaimStack } from "../../support/models/objectstorage/fixture";
 import { emulateKubectl, kubectlCommands } from "../../support/faults/kubectl";
-import { assertSucceeded } from "../../support/faults/small-stack";
+import { assertSucceeded } from "../../support/program-stack";
 
 /**
  * After `retainOnDelete` on a child, `pulumi state delete` or a killed run, nothing in the state would delete
@@ -16,26 +16,26 @@ import { assertSucceeded } from "../../support/faults/small-stack";
 describe("deleting the object of a backend resource that is missing from the state (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
   const kinds = [bucketAccessKind, bucketKind];
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
   let claim: ClaimStack;
 
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectStorageFixture.start();
   });
 
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   beforeEach(async () => {
-    world.reset();
-    claim = await world.stack();
+    fixture.reset();
+    claim = await fixture.stack();
     assertSucceeded(await claim.stack.up());
-    world.driver.forget();
+    fixture.driver.forget();
   });
 
   async function followTold(message: string): Promise<void> {
     const commands = kubectlCommands(message);
     assert.ok(commands.length > 0, message);
-    for (const command of commands) await emulateKubectl(world.cluster.client, kinds, command);
+    for (const command of commands) await emulateKubectl(fixture.cluster.client, kinds, command);
   }
 
   describe("a bucket", () => {
@@ -62,20 +62,20 @@ describe("deleting the object of a backend resource that is missing from the sta
         "`pulumi up`",
         /kubectl patch buckets\.objectstorage\.k8s\.io bucket-\S+ --type=merge/,
       );
-      const bucket = await world.cluster.client.get(bucketKind, { name });
+      const bucket = await fixture.cluster.client.get(bucketKind, { name });
       assert.equal(bucket?.metadata.deletionTimestamp, undefined);
       assert.deepEqual(bucket?.metadata.finalizers, [finalizers.bucket]);
-      assert.deepEqual(world.driver.rpcs(), ["revoke"]);
+      assert.deepEqual(fixture.driver.rpcs(), ["revoke"]);
       assertSucceeded(await claim.stack.up());
-      await world.assertBound(claim);
+      await fixture.assertBound(claim);
       assertSucceeded(await claim.stack.destroy());
-      await world.assertNothingLeft(claim);
+      await fixture.assertNothingLeft(claim);
     });
 
     it("blocks the deletion even if its create annotation was removed", async () => {
       const annotations = { "pulumi-cosi/create-sent": null };
       const { bucketName } = claim.stack.outputs("binding");
-      await world.cluster.client.patch(
+      await fixture.cluster.client.patch(
         bucketKind,
         { name: String(bucketName) },
         { metadata: { annotations } },
@@ -84,36 +84,33 @@ describe("deleting the object of a backend resource that is missing from the sta
     });
 
     it("is retained without its object by the suggested command, which keeps foreign finalizers", async () => {
-      claim.stack.outputs("binding");
       const { bucketName } = claim.stack.outputs("binding");
       const reference = { name: String(bucketName) };
       const { finalizers: present = [] } =
-        (await world.cluster.client.get(bucketKind, reference))?.metadata ?? {};
-      await world.cluster.client.patch(bucketKind, reference, {
+        (await fixture.cluster.client.get(bucketKind, reference))?.metadata ?? {};
+      await fixture.cluster.client.patch(bucketKind, reference, {
         metadata: { finalizers: [...present, "example.com/theirs"] },
       });
       await followTold(await refused());
-      const left = await world.cluster.client.get(bucketKind, { name });
+      const left = await fixture.cluster.client.get(bucketKind, { name });
       assert.deepEqual(left?.metadata.finalizers, ["example.com/theirs"]);
-      await world.cluster.client.patch(bucketKind, { name }, { metadata: { finalizers: [] } });
+      await fixture.cluster.client.patch(bucketKind, { name }, { metadata: { finalizers: [] } });
       assertSucceeded(await claim.stack.destroy());
       assert.deepEqual([...claim.stack.state().keys()], []);
-      assert.equal(await world.cluster.client.get(bucketKind, { name }), undefined);
-      assert.deepEqual(world.driver.rpcs(), ["revoke"]);
-      assert.equal(world.counts().buckets, 1);
+      assert.equal(await fixture.cluster.client.get(bucketKind, { name }), undefined);
+      assert.deepEqual(fixture.driver.rpcs(), ["revoke"]);
+      assert.equal(fixture.counts().buckets, 1);
     });
   });
 
   describe("an account", () => {
     /** Runs a destroy that reaches the bucket after the access and its children have left the state. */
     async function refused(): Promise<string> {
-      for (const name of ["Secret", "access"]) claim.stack.forget(name);
-      const object = claim.stack.forget("BucketAccess");
+      for (const name of ["Secret", "access", "BucketAccess"]) claim.stack.forget(name);
       const { stoppedAt, message } = await claim.stack.destroy();
-      claim.stack.remember("BucketAccess", object);
       assert.equal(stoppedAt, "bucket", message);
-      assert.deepEqual(world.driver.rpcs(), []);
-      assert.deepEqual(world.counts(), { buckets: 1, keys: 1 });
+      assert.deepEqual(fixture.driver.rpcs(), []);
+      assert.deepEqual(fixture.counts(), { buckets: 1, keys: 1 });
       return message;
     }
 
@@ -122,17 +119,16 @@ describe("deleting the object of a backend resource that is missing from the sta
       assertCode(message, "UntrackedResource", `BucketAccess ${claim.namespace}/rw`, "not revoked");
       assert.match(message, /\[UntrackedResource\].*`pulumi up`/);
       assertSucceeded(await claim.stack.up());
-      await world.assertBound(claim);
+      await fixture.assertBound(claim);
       assertSucceeded(await claim.stack.destroy());
-      await world.assertNothingLeft(claim);
+      await fixture.assertNothingLeft(claim);
     });
 
     it("is retained in the backend without its bucket by the suggested commands", async () => {
       await followTold(await refused());
-      claim.stack.forget("BucketAccess");
       assertSucceeded(await claim.stack.destroy());
-      assert.deepEqual(world.driver.rpcs(), ["delete"]);
-      assert.deepEqual(world.counts(), { buckets: 0, keys: 1 });
+      assert.deepEqual(fixture.driver.rpcs(), ["delete"]);
+      assert.deepEqual(fixture.counts(), { buckets: 0, keys: 1 });
     });
   });
 });

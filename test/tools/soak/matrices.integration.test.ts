@@ -8,10 +8,12 @@ describe("the matrices of the soak run", () => {
   const kills = (model: string) => `test/integration/recovery/kills/${model}.full.test.ts`;
   const frozen = "test/integration/recovery/kills/cosi-2020-07.soak.test.ts";
   const faults = "test/integration/kubernetes/faults/api-faults.full.test.ts";
+  const ofGate = "test/integration/deletion/live-policy.test.ts";
 
   it("are the soak files and those that take a sample, without those of API models that were not chosen", async () => {
     const candidates = [
       faults,
+      ofGate,
       frozen,
       kills("objectstorage"),
       kills("deployment"),
@@ -21,8 +23,8 @@ describe("the matrices of the soak run", () => {
       const files = await matrixFiles(names);
       return candidates.filter((file) => files.includes(file));
     };
-    assert.deepEqual(await among(subjects.map(({ name }) => name)), candidates.slice(0, 4));
-    assert.deepEqual(await among(["deployment"]), [faults, kills("deployment")]);
+    assert.deepEqual(await among(subjects.map(({ name }) => name)), candidates.slice(0, 5));
+    assert.deepEqual(await among(["deployment"]), [faults, ofGate, kills("deployment")]);
   });
 
   for (const [what, first, title] of [

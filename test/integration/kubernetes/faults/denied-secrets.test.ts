@@ -3,70 +3,70 @@ import { requireSecretCreatable } from "../../../../provider/kubernetes/dry-run"
 import { KubernetesClient } from "../../../../provider/kubernetes/client";
 import { RejectedError } from "../../../../provider/kubernetes/kubernetes-error";
 import { secretKind } from "../../../../provider/kubernetes/object";
-import { ClaimWorld } from "../../../support/models/objectstorage/world";
+import { ObjectStorageFixture } from "../../../support/models/objectstorage/fixture";
 import { deniedText, deny } from "../../../support/faults/denying-policy";
 import { fillQuota } from "../../../support/faults/quota";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { asNobody, cluster, newNamespace } from "../../../support/kubernetes/shared-cluster";
 import { openTransport } from "../../../../provider/kubernetes/transport";
 import { beginRun, ctx } from "../../../support/run";
 
 describe("a cluster that rejects new Secrets (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(120_000);
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
 
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectStorageFixture.start();
   });
 
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   beforeEach(() => {
-    world.reset();
+    fixture.reset();
     beginRun();
   });
 
   it("issues no key while the quota is exhausted, and up completes once quota is available", async () => {
-    const fixture = await world.stack();
-    const lift = await fillQuota(world.cluster.client, fixture.namespace);
+    const created = await fixture.stack();
+    const lift = await fillQuota(fixture.cluster.client, created.namespace);
     for (let attempt = 1; attempt <= 2; attempt += 1) {
-      const { stoppedAt, message } = await fixture.stack.up();
+      const { stoppedAt, message } = await created.stack.up();
       assert.equal(stoppedAt, "access", message);
       assert.match(
         message,
         /^\[KubernetesRejected\] .*dry run.*create Secret \S+\/rw-creds: 403 Forbidden: /,
       );
       assert.match(message, /exceeded quota: full.*raise the quota/);
-      assert.deepEqual(world.driver.rpcs(), ["create"]);
+      assert.deepEqual(fixture.driver.rpcs(), ["create"]);
     }
     await lift();
-    assertSucceeded(await fixture.stack.up());
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertBound(fixture);
+    assertSucceeded(await created.stack.up());
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant"]);
+    await fixture.assertBound(created);
     // An existing Secret needs no additional quota.
-    const full = await fillQuota(world.cluster.client, fixture.namespace);
-    assertSucceeded(await fixture.stack.up());
-    assertSucceeded(await fixture.stack.destroy());
+    const full = await fillQuota(fixture.cluster.client, created.namespace);
+    assertSucceeded(await created.stack.up());
+    assertSucceeded(await created.stack.destroy());
     await full();
-    await world.assertNothingLeft(fixture);
+    await fixture.assertNothingLeft(created);
   });
 
   it("reports a policy denial when the actual Secret is written, and does not lose the key", async () => {
-    const fixture = await world.stack();
-    const reference = { namespace: fixture.namespace, name: "rw-creds" };
-    const lift = await deny(world.cluster.client, "CREATE", secretKind, reference);
+    const created = await fixture.stack();
+    const reference = { namespace: created.namespace, name: "rw-creds" };
+    const lift = await deny(fixture.cluster.client, "CREATE", secretKind, reference);
     try {
-      const { stoppedAt, message } = await fixture.stack.up();
+      const { stoppedAt, message } = await created.stack.up();
       assert.equal(stoppedAt, "Secret", message);
       assert.ok(message.includes(deniedText), message);
     } finally {
       await lift();
     }
-    assertSucceeded(await fixture.stack.up());
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant"]);
-    await world.assertBound(fixture);
-    assertSucceeded(await fixture.stack.destroy());
-    await world.assertNothingLeft(fixture);
+    assertSucceeded(await created.stack.up());
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant"]);
+    await fixture.assertBound(created);
+    assertSucceeded(await created.stack.destroy());
+    await fixture.assertNothingLeft(created);
   });
 
   it("rejects a user without permission", async () => {

@@ -5,9 +5,9 @@ import {
   bucketClaimKind,
   bucketKind,
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { ClaimWorld, type ClaimStack } from "../../../support/models/objectstorage/world";
+import { ObjectStorageFixture, type ClaimStack } from "../../../support/models/objectstorage/fixture";
 import { withPolicy } from "../../../support/faults/mutating-policy";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
 
 interface Taken {
@@ -71,41 +71,41 @@ const cases: readonly Taken[] = [
 
 describe("a mutating admission policy that removes the package's annotations or finalizers (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(180_000);
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
 
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectStorageFixture.start();
   });
 
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   beforeEach(() => {
-    world.reset();
+    fixture.reset();
   });
 
   for (const taken of cases) {
     const { kind, annotation, command, stopsAt, sent, lost } = taken;
     const what = annotation === undefined ? "finalizers" : `the annotation ${annotation}`;
     it(`stops ${command} before the RPC if it removes ${what} from a ${kind.kind}`, async () => {
-      const claim = await world.stack();
+      const claim = await fixture.stack();
       if (command === "destroy") assertSucceeded(await claim.stack.up());
-      world.driver.forget();
+      fixture.driver.forget();
       await takingOff(claim, taken, async () => {
         const { stoppedAt, message } = await claim.stack[command]();
         assert.equal(stoppedAt, stopsAt, message);
         assert.match(message, lost);
         assert.match(message, /\[MetadataRemoved\]/);
-        assert.deepEqual(world.driver.rpcs(), sent);
+        assert.deepEqual(fixture.driver.rpcs(), sent);
       });
       if (command === "up") assertSucceeded(await claim.stack.up());
       assertSucceeded(await claim.stack.destroy());
-      await world.assertNothingLeft(claim);
+      await fixture.assertNothingLeft(claim);
       assert.deepEqual(await bucketsOf(claim), []);
     });
   }
 
   async function bucketsOf({ namespace }: ClaimStack): Promise<string[]> {
-    const buckets = await world.cluster.client.list(bucketKind);
+    const buckets = await fixture.cluster.client.list(bucketKind);
     return buckets.map((bucket) => JSON.stringify(bucket)).filter((text) => text.includes(namespace));
   }
 
@@ -134,12 +134,12 @@ describe("a mutating admission policy that removes the package's annotations or 
       spec: specOf(kind, namespace),
     };
     const isInEffect = async (): Promise<boolean> => {
-      const { metadata } = await world.cluster.client.create(kind, probe, { dryRun: true });
+      const { metadata } = await fixture.cluster.client.create(kind, probe, { dryRun: true });
       const values = annotation === undefined ? metadata.finalizers : metadata.annotations?.[key];
       return values === undefined || values.length === 0;
     };
     const where = `${whose} == "${namespace}"`;
-    await withPolicy(world.cluster, { kind, where, has, pointer }, isInEffect, during);
+    await withPolicy(fixture.cluster, { kind, where, has, pointer }, isInEffect, during);
   }
 });
 

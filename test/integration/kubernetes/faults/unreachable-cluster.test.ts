@@ -1,18 +1,17 @@
 import assert from "node:assert/strict";
 import { secretKind } from "../../../../provider/kubernetes/object";
 import { createProvider } from "../../../../provider/resources/kubernetes/app-secret";
-import { readRecord } from "../../../../provider/util/values";
 import { startLocalStore } from "../../../../tools/local/store";
 import { driverEnvironment } from "../../../../tools/local/store-access";
 import { administratorOf } from "../../../../tools/local/stores/administrator";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { withEnvironment } from "../../../support/environment";
 import { assertCode, errorWith } from "../../../support/errors";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { Lifecycle, printed } from "../../../support/lifecycle";
-import { ClaimHarness } from "../../../support/models/objectbucket/claim-harness";
+import { ObjectBucketFixture } from "../../../support/models/objectbucket/fixture";
 import { bucketProvider } from "../../../support/providers";
-import { beginRun, closeConnections, ctx, inCurrentRun } from "../../../support/run";
+import { beginRun, ctx, inCurrentRun } from "../../../support/run";
 import { simulatedExecutor } from "../../../support/sequences/executors/simulated";
 import { inventory } from "../../../support/stores/probes";
 import { asNobody, cluster, newNamespace } from "../../../support/kubernetes/shared-cluster";
@@ -21,6 +20,7 @@ const confirmed = <T>(action: () => Promise<T>) =>
   withEnvironment({ PULUMI_K8S_DELETE_UNREACHABLE: "true" }, action);
 /** Fails at once, whereas a refused connection is retried. */
 const removed = { context: "removed-with-the-cluster" };
+const gone = { KUBECONFIG: "/missing/kubeconfig", KUBERNETES_SERVICE_HOST: "" };
 
 describe("a Secret whose cluster was deleted", function () {
   this.timeout(120_000);
@@ -76,40 +76,36 @@ describe("a Secret whose cluster was deleted", function () {
 
 describe("a claim whose cluster was deleted", function () {
   this.timeout(120_000);
-  let harness: ClaimHarness;
+  let fixture: ObjectBucketFixture;
 
   before(async () => {
-    harness = await ClaimHarness.start();
+    fixture = await ObjectBucketFixture.start();
   });
-  after(async () => {
-    await closeConnections();
-    await harness.workflow.stop();
-  });
+  after(() => fixture.stop());
 
   it("has its key revoked and its data retained, unless the program still declares it", async () => {
-    const { driver } = harness.workflow;
-    const stack = harness.stack("photos");
+    const { driver } = fixture;
+    const { stack } = await fixture.stack();
     assertSucceeded(await stack.up());
-    const targets = [...stack.state().values()].map(({ outputs }) =>
-      readRecord(readRecord(outputs["objects"] ?? outputs)["kubernetes"]),
-    );
-    for (const target of targets) Object.assign(target, removed);
+    const restore = stack.backUp();
     const bucket = stack.outputs("bucket");
     assert.deepEqual([bucket["deletionPolicy"], driver.liveKeys().length], ["Delete", 1]);
 
     beginRun();
     const lifecycle = new Lifecycle(bucketProvider);
-    await lifecycle.check(bucket, bucket);
-    await assert.rejects(
-      confirmed(() => lifecycle.delete(bucket)),
-      errorWith("InvalidKubeconfig", "from the program"),
-    );
+    await withEnvironment(gone, async () => {
+      await lifecycle.check(bucket, bucket);
+      await assert.rejects(
+        confirmed(() => lifecycle.delete(bucket)),
+        errorWith("InvalidKubeconfig", "from the program"),
+      );
+    });
 
-    assertSucceeded(await confirmed(() => stack.destroy()));
+    assertSucceeded(await confirmed(() => stack.destroy({ variables: gone })));
     assert.deepEqual([driver.liveKeys(), driver.buckets.size], [[], 1]);
 
     // The API server is shared with other tests.
-    assertSucceeded(await stack.up());
+    restore();
     assertSucceeded(await stack.destroy());
   });
 });
@@ -159,7 +155,6 @@ describe("a stack on a real store whose cluster was deleted", function () {
       assert.equal(status, "succeeded", output);
     };
     await run("up", kube.variables);
-    const gone = { KUBECONFIG: "/missing/kubeconfig", KUBERNETES_SERVICE_HOST: "" };
     // The fake of @pulumi/kubernetes has no such switch, so its objects are not targeted.
     const targets = ["cosi:Bucket::photos", "cosi:BucketAccess::writer"];
     await confirmed(() => run("destroy", gone, targets));

@@ -1,40 +1,40 @@
 import assert from "node:assert/strict";
 import { resourceAnnotation } from "../../../../provider/kubernetes/ownership";
 import { assertCode } from "../../../support/errors";
-import { modelWorlds, referenceOf, type World } from "../../../support/models/model-worlds";
+import { annotatedModels, referenceOf, type AnyFixture } from "../../../support/models/annotated-models";
 import { restoreFromBackup } from "../../../support/faults/restore-from-backup";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { cluster } from "../../../support/kubernetes/shared-cluster";
+import { includesFrozenModels } from "../../../support/faults/sample";
+import { assertSucceeded } from "../../../support/program-stack";
 
 const renamed = "example:Component::renamed";
 
-for (const api of modelWorlds) {
-  const { model, start, objects } = api;
+for (const { model, start, objects, isFrozen } of annotatedModels) {
+  if (isFrozen && !includesFrozenModels) continue;
   const claim = objects.at(-1) ?? assert.fail("no claim");
   const { kind } = claim;
 
   describe(`a ${kind.kind} recreated by another component of the stack (${model})`, function () {
     this.timeout(180_000);
-    let world: World;
+    let fixture: AnyFixture;
 
     before(async () => {
-      world = await start();
+      fixture = await start();
     });
 
-    after(() => world.stop());
+    after(() => fixture.stop());
 
     it("is unchanged when the old state entry is deleted, and only a name-based model rejects the delete", async () => {
-      const fixture = await world.createStack();
-      assertSucceeded(await fixture.stack.up());
-      const { client } = await cluster();
-      const reference = referenceOf(api, fixture, claim);
+      const created = await fixture.stack();
+      assertSucceeded(await created.stack.up());
+      const { client } = fixture.cluster;
+      const reference = referenceOf(created, claim);
       const resource = (await client.get(kind, reference))?.metadata.annotations?.[resourceAnnotation];
       await restoreFromBackup(client, kind, reference);
       const mark = (name: string | null) =>
         client.patch(kind, reference, { metadata: { annotations: { [resourceAnnotation]: name } } });
       const { metadata } = await mark(renamed);
 
-      const result = await fixture.stack.destroy();
+      const result = await created.stack.destroy();
       const left = await client.get(kind, reference);
       assert.deepEqual(
         [left?.metadata.uid, left?.metadata.finalizers, left?.metadata.deletionTimestamp],
@@ -47,9 +47,9 @@ for (const api of modelWorlds) {
       } else {
         assertCode(result.message, "ForeignObject", `resource "${renamed}"`);
         await mark(resource ?? null);
-        assertSucceeded(await fixture.stack.destroy());
+        assertSucceeded(await created.stack.destroy());
       }
-      await world.assertNothingLeft(fixture);
+      await fixture.assertNothingLeft(created);
     });
   });
 }

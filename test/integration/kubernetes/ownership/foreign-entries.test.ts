@@ -16,12 +16,12 @@ import {
   finalizers,
   modelName,
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
-import { World202002 } from "../../../support/models/cosi-2020-02/world";
+import { Fixture202002 } from "../../../support/models/cosi-2020-02/fixture";
 import type { ApiProxy } from "../../../support/faults/api-proxy";
 import { ClusterProxy } from "../../../support/faults/cluster-proxy";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { assertSucceeded } from "../../../support/program-stack";
 import { Lifecycle } from "../../../support/lifecycle";
-import { ClaimWorld } from "../../../support/models/objectbucket/world";
+import { ObjectBucketFixture } from "../../../support/models/objectbucket/fixture";
 import { cluster, newNamespace, stackId, type Cluster } from "../../../support/kubernetes/shared-cluster";
 import { accessTo, claimedBucket, installDefinitions } from "../../../support/models/objectstorage/objects";
 import { secretProvider } from "../../../support/providers";
@@ -107,43 +107,43 @@ describe("finalizers and owners that others add concurrently", function () {
   });
 
   it("are preserved when an ObjectBucket is reconciled", async () => {
-    const world = await ClaimWorld.start();
-    const fixture = await world.claimFor("greenfield", "update");
-    const name = objectBucketNameOf({ namespace: fixture.namespace, name: "photos" });
-    const found = writeDuring(world.api, /^PATCH \S+\/objectbuckets\/[^/]+$/, () =>
+    const fixture = await ObjectBucketFixture.start();
+    const created = await fixture.claimFor("greenfield", "update");
+    const name = objectBucketNameOf({ namespace: created.namespace, name: "photos" });
+    const found = writeDuring(fixture.api, /^PATCH \S+\/objectbuckets\/[^/]+$/, () =>
       add(objectBucketKind, { name }, { finalizers: [foreignFinalizer] }),
     );
-    assertSucceeded(await world.run(fixture, "update"));
+    assertSucceeded(await fixture.run(created, "update"));
     found();
     const { finalizers: live = [], annotations } = await metadataOf(objectBucketKind, { name });
     assert.ok(live.includes(foreignFinalizer), live.join());
-    assert.equal(annotations?.["note"], fixture.choice.note);
+    assert.equal(annotations?.["note"], created.choice.note);
     await removeFinalizers(kube.client, objectBucketKind, { name }, undefined, [foreignFinalizer]);
-    await world.assertBound(fixture);
-    assertSucceeded(await fixture.stack.destroy());
-    await world.stop();
+    await fixture.assertBound(created);
+    assertSucceeded(await created.stack.destroy());
+    await fixture.stop();
   });
 
   it("are preserved when a copied Secret is synchronized with its source", async () => {
-    const world = await World202002.start();
-    const fixture = await world.stack("greenfield");
-    assertSucceeded(await fixture.stack.up());
-    const reference = { namespace: fixture.namespace, name: "photos-creds" };
+    const fixture = await Fixture202002.start();
+    const created = await fixture.stack("greenfield");
+    assertSucceeded(await created.stack.up());
+    const reference = { namespace: created.namespace, name: "photos-creds" };
     await kube.client.patch(secretKind, reference, { data: { secretKey: "ZWRpdGVk" } });
-    assertSucceeded(await fixture.stack.refresh());
-    const owner = await foreignOwner(fixture.namespace);
-    const found = writeDuring(world.api, /^PATCH \S+\/secrets\/photos-creds$/, () =>
+    assertSucceeded(await created.stack.refresh());
+    const owner = await foreignOwner(created.namespace);
+    const found = writeDuring(fixture.api, /^PATCH \S+\/secrets\/photos-creds$/, () =>
       add(secretKind, reference, { ownerReferences: [owner] }),
     );
-    assertSucceeded(await fixture.stack.up());
+    assertSucceeded(await created.stack.up());
     found();
     const { ownerReferences } = await metadataOf(secretKind, reference);
     assert.ok(
       ownerReferences?.some(({ uid }) => uid === owner.uid),
       "the owner is lost",
     );
-    await world.assertBound(fixture);
-    assertSucceeded(await fixture.stack.destroy());
-    await world.stop();
+    await fixture.assertBound(created);
+    assertSucceeded(await created.stack.destroy());
+    await fixture.stop();
   });
 });

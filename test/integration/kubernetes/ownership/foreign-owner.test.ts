@@ -1,119 +1,95 @@
 import assert from "node:assert/strict";
-import { isRecord } from "../../../../provider/util/values";
-import type {
-  KubernetesKind,
-  KubernetesObject,
-  ObjectReference,
-} from "../../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../../provider/kubernetes/ownership";
+import { select } from "../../../../provider/util/select";
 import {
-  modelWorlds,
+  annotatedModels,
   referenceOf,
-  type StackFixture,
   type AnnotatedObject,
-  type World,
-} from "../../../support/models/model-worlds";
-import { assertSucceeded, type SmallStack } from "../../../support/faults/small-stack";
-import { Lifecycle, printed } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
-import { cluster, stackId } from "../../../support/kubernetes/shared-cluster";
-import { owner } from "../../../support/models/objectstorage/objects";
+  type AnyFixture,
+  type ModelStack,
+} from "../../../support/models/annotated-models";
+import { assertSucceeded } from "../../../support/program-stack";
 
-const others = {
-  "a stack that was made from the exported state": { [ownerAnnotation]: "organization/shop/copy" },
-  "a stack of that name with another state": { [stackIdAnnotation]: "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11" },
-};
-const ours = { [ownerAnnotation]: owner, [stackIdAnnotation]: stackId };
+/** The annotations of a stack that was created from the exported state, and of a stack of this name with another state. */
+const otherOwners = [
+  { [ownerAnnotation]: "organization/program/copy" },
+  { [stackIdAnnotation]: "0b2f4f3c-6f2c-4d0e-9a57-0d2f6f0f7a11" },
+];
 const refused =
-  /^\[ForeignObject\] .*stack organization\/shop\/(copy\.|test .*different state).*pulumi state delete.*pulumi stack rm --force/;
+  /^\[ForeignObject\] .*stack organization\/program\/(copy\.|test .*different state).*pulumi state delete.*pulumi stack rm --force/;
 
-/** The location of an object in the state. */
-interface Marked {
-  readonly kind: KubernetesKind;
-  readonly reference: ObjectReference;
-}
-
-for (const api of modelWorlds) {
-  const { model, start, objects, uncheckedResources: unasked } = api;
+for (const { model, start, objects, checkingResources } of annotatedModels) {
   describe(`objects with the recorded UID and another stack's ownership annotations (${model})`, function () {
     this.timeout(180_000);
-    let world: World;
+    let fixture: AnyFixture;
+    let created: ModelStack;
 
     before(async () => {
-      world = await start();
+      fixture = await start();
     });
 
-    after(() => world.stop());
+    after(() => fixture.stop());
 
-    beforeEach(() => {
-      world.reset();
+    beforeEach(async () => {
+      fixture.reset();
+      created = await fixture.stack();
+      assertSucceeded(await created.stack.up());
+      fixture.driver.forget();
     });
 
-    const markedOf = (fixture: StackFixture, object: AnnotatedObject): Marked => ({
-      kind: object.kind,
-      reference: referenceOf(api, fixture, object),
-    });
-    const mark = async (marked: Marked, annotations: Record<string, string>): Promise<KubernetesObject> =>
-      (await cluster()).client.patch(marked.kind, marked.reference, { metadata: { annotations } });
+    async function metadataOf(object: AnnotatedObject) {
+      const found = await fixture.cluster.client.get(object.kind, referenceOf(created, object));
+      return found?.metadata ?? assert.fail(`there is no ${object.kind.kind}`);
+    }
 
-    for (const [whose, marks] of Object.entries(others)) {
+    /** Runs the action once for each other owner of the objects, and then restores their ownership. */
+    async function withOtherOwners(marked: readonly AnnotatedObject[], action: () => Promise<void>) {
+      const { annotations: live = {} } = await metadataOf(marked[0] ?? assert.fail("no object"));
+      const ours = select(live, [ownerAnnotation, stackIdAnnotation]);
+      for (const theirs of [...otherOwners, undefined]) {
+        const metadata = { annotations: { ...ours, ...theirs } };
+        for (const object of marked)
+          await fixture.cluster.client.patch(object.kind, referenceOf(created, object), { metadata });
+        if (theirs !== undefined) await action();
+      }
+    }
+
+    it("stop destroy before each object's RPC, which loses nothing and completes once ownership is restored", async () => {
+      const { buckets, accounts } = fixture.driver;
       for (const object of objects) {
-        const { kind, stopsAt, sent } = object;
-        it(`${kind.kind} of ${whose}: destroy stops before the RPC, loses nothing, and completes once ownership is restored`, async () => {
-          const fixture = await world.createStack();
-          assertSucceeded(await fixture.stack.up());
-          const { buckets, accounts } = world.driver;
-          const before = [buckets.size, accounts.size - (sent.includes("revoke") ? 1 : 0)];
-          world.driver.forget();
-          const marked = markedOf(fixture, object);
-          const theirs = await mark(marked, marks);
-          const { stoppedAt, message } = await fixture.stack.destroy();
-          assert.deepEqual([stoppedAt, world.driver.rpcs()], [stopsAt, sent], message);
+        const { kind, foreignAt, sent } = object;
+        const { finalizers = [] } = await metadataOf(object);
+        await withOtherOwners([object], async () => {
+          const { stoppedAt, message } = await created.stack.destroy();
+          assert.deepEqual([stoppedAt, fixture.driver.rpcs()], [foreignAt, sent], message);
           assert.match(message, refused);
           assert.ok(message.startsWith(`[ForeignObject] ${kind.kind} `), message);
-          assert.deepEqual([buckets.size, accounts.size], before);
-          const left = await (await cluster()).client.get(kind, marked.reference);
-          assert.equal(left?.metadata.deletionTimestamp, undefined);
+          assert.deepEqual([buckets.size, accounts.size], [1, sent.includes("revoke") ? 0 : 1]);
+          const left = await metadataOf(object);
+          assert.equal(left.deletionTimestamp, undefined);
           // This stack's access is deleted first and removes only its own finalizers.
-          const [protection, ...ofAccess] = theirs.metadata.finalizers ?? [];
-          const kept = [protection, ...(sent.length === 0 ? ofAccess : [])];
-          assert.deepEqual(left?.metadata.finalizers, kept);
-          await mark(marked, ours);
-          assertSucceeded(await fixture.stack.destroy());
-          await world.assertNothingLeft(fixture);
+          assert.deepEqual(left.finalizers, sent.length === 0 ? finalizers : finalizers.slice(0, 1));
         });
       }
+      assertSucceeded(await created.stack.destroy());
+      await fixture.assertNothingLeft(created);
+    });
 
-      it(`of ${whose}: each resource rejects its own delete, whichever is deleted first`, async () => {
-        const fixture = await world.createStack();
-        assertSucceeded(await fixture.stack.up());
-        world.driver.forget();
-        const all = objects.map((object) => markedOf(fixture, object));
-        for (const object of all) await mark(object, marks);
-        const asked: string[] = [];
-        for (const { name, provider } of fixture.stack.resources()) {
-          if (name === "driver" || unasked.includes(name) || !isRecord(provider) || !("read" in provider))
-            continue;
-          asked.push(name);
-          await closeConnections();
-          beginRun();
-          await printed(() =>
-            assert.rejects(deleted(fixture.stack, name, provider), ({ message }: Error) => {
-              assert.match(message, refused, name);
-              return true;
-            }),
-          );
+    it("make each resource reject its own delete, even if it is the only one in the state", async () => {
+      const { stack } = created;
+      await withOtherOwners(objects, async () => {
+        for (const label of checkingResources) {
+          const restore = stack.backUp();
+          for (const other of stack.state().keys()) if (other !== label) stack.forget(other);
+          const { stoppedAt, message } = await stack.destroy();
+          assert.equal(stoppedAt, label, message);
+          assert.match(message, refused);
+          restore();
         }
-        assert.ok(asked.length >= 4, asked.join());
-        assert.deepEqual(world.driver.rpcs(), []);
-        for (const object of all) await mark(object, ours);
-        assertSucceeded(await fixture.stack.destroy());
-        await world.assertNothingLeft(fixture);
       });
-    }
+      assert.deepEqual(fixture.driver.rpcs(), []);
+      assertSucceeded(await stack.destroy());
+      await fixture.assertNothingLeft(created);
+    });
   });
-}
-
-async function deleted(stack: SmallStack, name: string, provider: unknown): Promise<void> {
-  await new Lifecycle(provider).delete(stack.outputs(name), stack.id(name));
 }

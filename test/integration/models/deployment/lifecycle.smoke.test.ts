@@ -1,25 +1,25 @@
 import assert from "node:assert/strict";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { RequestWorld } from "../../../support/models/deployment/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import { DeploymentFixture } from "../../../support/models/deployment/fixture";
 
 describe("the lifecycle of a request and its access (platform.plural.sh/v1alpha1)", () => {
-  let world: RequestWorld;
+  let fixture: DeploymentFixture;
 
   before(async () => {
-    world = await RequestWorld.start();
+    fixture = await DeploymentFixture.start();
   });
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   it("creates the deployment and its Secret once, and revokes the account before it deletes the deployment", async () => {
-    const created = await world.stack("greenfield");
+    const created = await fixture.stack("greenfield");
     const { stack } = created;
     assertSucceeded(await stack.up());
-    await world.assertBound(created);
+    await fixture.assertBound(created);
     assertSucceeded(await stack.refresh());
     assertSucceeded(await stack.up());
-    await world.assertBound(created);
+    await fixture.assertBound(created);
     assertSucceeded(await stack.destroy());
-    await world.assertNothingLeft(created);
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
+    await fixture.assertNothingLeft(created);
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 });

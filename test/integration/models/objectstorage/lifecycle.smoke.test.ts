@@ -1,25 +1,25 @@
 import assert from "node:assert/strict";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { ClaimWorld } from "../../../support/models/objectstorage/world";
+import { assertSucceeded } from "../../../support/program-stack";
+import { ObjectStorageFixture } from "../../../support/models/objectstorage/fixture";
 
 describe("the lifecycle of a claim and its access (objectstorage.k8s.io/v1alpha1)", () => {
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
 
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectStorageFixture.start();
   });
-  after(() => world.stop());
+  after(() => fixture.stop());
 
   it("creates the bucket and its Secret once, and revokes the account before it deletes the bucket", async () => {
-    const created = await world.stack();
+    const created = await fixture.stack();
     const { stack } = created;
     assertSucceeded(await stack.up());
-    await world.assertBound(created);
+    await fixture.assertBound(created);
     assertSucceeded(await stack.refresh());
     assertSucceeded(await stack.up());
-    await world.assertBound(created);
+    await fixture.assertBound(created);
     assertSucceeded(await stack.destroy());
-    await world.assertNothingLeft(created);
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
+    await fixture.assertNothingLeft(created);
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 });

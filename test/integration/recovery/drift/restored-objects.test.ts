@@ -4,33 +4,38 @@ import { secretKind } from "../../../../provider/kubernetes/object";
 import { assertCode, errorWith } from "../../../support/errors";
 import { deniedText, deny } from "../../../support/faults/denying-policy";
 import { emulateKubectl, kubectlCommands } from "../../../support/faults/kubectl";
-import { modelWorlds, referenceOf, type World } from "../../../support/models/model-worlds";
+import {
+  addClaimArgument,
+  annotatedModels,
+  referenceOf,
+  type AnyFixture,
+} from "../../../support/models/annotated-models";
 import { restoreFromBackup } from "../../../support/faults/restore-from-backup";
-import { assertSucceeded } from "../../../support/faults/small-stack";
-import { cluster } from "../../../support/kubernetes/shared-cluster";
+import { assertSucceeded } from "../../../support/program-stack";
 
-for (const api of modelWorlds) {
-  const { model, start, objects } = api;
+for (const { model, start, objects } of annotatedModels) {
   describe(`objects restored from a backup, with the same annotations and finalizers but new UIDs (${model})`, function () {
     this.timeout(180_000);
-    let world: World;
+    let fixture: AnyFixture;
 
     before(async () => {
-      world = await start();
+      fixture = await start();
     });
 
-    after(() => world.stop());
+    after(() => fixture.stop());
 
     beforeEach(() => {
-      world.reset();
+      fixture.reset();
     });
 
     /** Gives the stack's Secret older data and no owner, as Velero does. */
     async function withOutdatedSecret() {
-      const fixture = await world.createStack();
-      assertSucceeded(await fixture.stack.up());
-      const { client } = await cluster();
-      const [secret] = await client.list(secretKind, { namespace: fixture.namespace });
+      const created = await fixture.stack();
+      // By default, this model waits two minutes for a foreign Secret to be deleted.
+      if (model.endsWith("2020-02-27")) addClaimArgument(created.stack, "secretTimeout: 1");
+      assertSucceeded(await created.stack.up());
+      const { client } = fixture.cluster;
+      const [secret] = await client.list(secretKind, { namespace: created.namespace });
       assert.ok(secret);
       await restoreFromBackup(client, secretKind, secret.metadata);
       await client.patch(secretKind, secret.metadata, {
@@ -45,15 +50,16 @@ for (const api of modelWorlds) {
         for (const command of kubectlCommands(message)) await emulateKubectl(client, [secretKind], command);
         assert.equal(await live(), undefined, message);
       }
-      return { stack: fixture.stack, secret, live, follow };
+      return { created, secret, live, follow };
     }
 
-    it("an outdated Secret is recreated after it is deleted as the error advises", async () => {
-      const { stack, secret, live, follow } = await withOutdatedSecret();
+    it("an outdated Secret is recreated after it is deleted as the error advises, and destroy leaves nothing of the other objects", async () => {
+      const { created, secret, live, follow } = await withOutdatedSecret();
+      const { stack } = created;
       // Another access or claim that asks for the name is told who uses the Secret, although it has no owner.
       const owner = secret.metadata.ownerReferences?.[0] ?? assert.fail();
       await assert.rejects(
-        requireOwnedByUid((await cluster()).client, secretKind, (await live()) ?? assert.fail(), {
+        requireOwnedByUid(fixture.cluster.client, secretKind, (await live()) ?? assert.fail(), {
           ...owner,
           name: "second",
         }),
@@ -65,40 +71,34 @@ for (const api of modelWorlds) {
       await follow(message);
       assertSucceeded(await stack.up());
       assert.deepEqual((await live())?.["data"], secret["data"]);
+
+      for (const object of objects)
+        await restoreFromBackup(fixture.cluster.client, object.kind, referenceOf(created, object));
       assertSucceeded(await stack.destroy());
+      await fixture.assertNothingLeft(created);
     });
 
-    for (const object of objects) {
-      it(`${object.kind.kind}: destroy stops before the RPC if a policy denies the deletion, and then completes despite the package's finalizers`, async () => {
-        const fixture = await world.createStack();
-        assertSucceeded(await fixture.stack.up());
-        const { client } = await cluster();
-        const reference = referenceOf(api, fixture, object);
-        await restoreFromBackup(client, object.kind, reference);
-        world.driver.forget();
-        const lift = await deny(client, "DELETE", object.kind, reference);
+    it("destroy stops before each object's RPC if a policy denies its deletion, and then completes despite the package's finalizers", async () => {
+      const created = await fixture.stack();
+      assertSucceeded(await created.stack.up());
+      const { client } = fixture.cluster;
+      const restored = objects.map((object) => ({ ...object, reference: referenceOf(created, object) }));
+      fixture.driver.forget();
+      for (const { kind, reference, sent } of restored) {
+        await restoreFromBackup(client, kind, reference);
+        const lift = await deny(client, "DELETE", kind, reference);
         try {
-          const { message } = await fixture.stack.destroy();
+          const { message } = await created.stack.destroy();
           assert.match(message, /^\[KubernetesRejected\] .*dry run.*: delete \S+ \S+: 403 Forbidden: /);
-          assert.ok(message.includes(deniedText), message);
-          assert.deepEqual(world.driver.rpcs(), object.sent);
+          assert.ok(message.includes(`delete ${kind.kind} `) && message.includes(deniedText), message);
+          assert.deepEqual(fixture.driver.rpcs(), sent);
         } finally {
           await lift();
         }
-        assertSucceeded(await fixture.stack.destroy());
-        await world.assertNothingLeft(fixture);
-        assert.equal(await client.get(object.kind, reference), undefined);
-      });
-    }
-
-    it("all objects: destroy completes and leaves nothing", async () => {
-      const fixture = await world.createStack();
-      assertSucceeded(await fixture.stack.up());
-      const { client } = await cluster();
-      for (const object of objects)
-        await restoreFromBackup(client, object.kind, referenceOf(api, fixture, object));
-      assertSucceeded(await fixture.stack.destroy());
-      await world.assertNothingLeft(fixture);
+      }
+      assertSucceeded(await created.stack.destroy());
+      await fixture.assertNothingLeft(created);
+      for (const { kind, reference } of restored) assert.equal(await client.get(kind, reference), undefined);
     });
   });
 }
