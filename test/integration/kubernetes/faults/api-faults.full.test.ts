@@ -24,24 +24,33 @@ interface Deployed {
   readonly stack: ProgramStack;
 }
 
-/** What the suite needs of an API model's fixture. */
-interface Fixture<Case, StackFixture extends Deployed> {
+/** What the suite needs of an API model's created. */
+interface Fixture<Case, Stack extends Deployed> {
   readonly api: ApiProxy;
   readonly driver: { rpcs(): string[]; forget(): void };
   readonly handler?: { rpcs(): string[]; forget(): void };
-  stack(ofCase: Case): Promise<StackFixture>;
+  stack(ofCase: Case): Promise<Stack>;
   /** Edits the program, for `update`. */
-  edit?(fixture: StackFixture): void;
-  assertBound(fixture: StackFixture): Promise<void>;
-  assertNothingLeft(fixture: StackFixture): Promise<void>;
+  edit?(created: Stack): void;
+  assertBound(created: Stack): Promise<void>;
+  assertNothingLeft(created: Stack): Promise<void>;
   reset(): void;
   stop(): Promise<void>;
 }
 
-interface Model<Case, StackFixture extends Deployed> {
+/**
+ * How much of the suite a case runs.
+ *
+ * - `order`: only the recording, because another case has the same writes and code.
+ * - `writes`: also a rejection of each write, and a lost response to each.
+ * - `all`: also hanging reads, conflicts, retried writes, and the commands that can follow a failed one.
+ */
+type Depth = "order" | "writes" | "all";
+
+interface Model<Case extends string, Stack extends Deployed> {
   readonly name: string;
-  readonly start: () => Promise<Fixture<Case, StackFixture>>;
-  readonly cases: readonly Case[];
+  readonly start: () => Promise<Fixture<Case, Stack>>;
+  readonly cases: readonly (readonly [Case, Depth])[];
   readonly hasUpdate?: true;
   /**
    * Writes of `up` that leave a record in the cluster that the state lacks if their response is lost. `up` must then
@@ -54,17 +63,24 @@ interface Model<Case, StackFixture extends Deployed> {
   readonly ids?: { readonly order?: string; readonly rejected?: string; readonly destroyed?: string };
 }
 
-suite({ name: "objectstorage", start: () => ObjectStorageFixture.start(), cases: ["greenfield"] });
+suite({ name: "objectstorage", start: () => ObjectStorageFixture.start(), cases: [["greenfield", "all"]] });
 suite({
   name: "deployment",
   start: () => DeploymentFixture.start(),
-  cases: ["greenfield", "static"] as const,
+  cases: [
+    ["greenfield", "order"],
+    ["static", "writes"],
+  ] as const,
   ids: { order: " [DEP-093]" },
 });
 suite({
   name: "objectbucket",
   start: () => ObjectBucketFixture.start(),
-  cases: ["greenfield", "brownfield", "bucket with account"] as const,
+  cases: [
+    ["greenfield", "all"],
+    ["brownfield", "order"],
+    ["bucket with account", "writes"],
+  ] as const,
   hasUpdate: true,
   untracked: /^POST objectbucketclaims|create-sent|account=/,
   ids: { order: " [OBC-061] [OBC-083]", rejected: " [OBC-106]" },
@@ -72,7 +88,7 @@ suite({
 suite({
   name: "cosi-2020-07",
   start: () => Fixture202007.start(),
-  cases: ["greenfield"],
+  cases: [["greenfield", "all"]],
   untracked: /create-sent/,
   omitted: { stopsAt: "request", what: "PATCH buckets/status phase=Creating message" },
   ids: { rejected: " [K07-019]", destroyed: " [K07-144]" },
@@ -80,74 +96,78 @@ suite({
 suite({
   name: "cosi-2020-02",
   start: () => Fixture202002.start(),
-  cases: ["greenfield", "brownfield"] as const,
+  cases: [
+    ["greenfield", "all"],
+    ["brownfield", "writes"],
+  ] as const,
   untracked: /create-sent/,
   ids: { rejected: " [K02-010]", destroyed: " [K02-117]" },
 });
 
-function suite<Case extends string, StackFixture extends Deployed>(model: Model<Case, StackFixture>): void {
+function suite<Case extends string, Stack extends Deployed>(model: Model<Case, Stack>): void {
   if (model.name.startsWith("cosi-2020") && !includesFrozenModels) return;
-  for (const ofCase of model.cases) {
+  for (const [ofCase, depth] of model.cases) {
     describe(`an API server that fails once (${model.name}, ${ofCase})`, function () {
       this.timeout(180_000);
-      declareTests(model, ofCase);
+      declareTests(model, ofCase, depth);
     });
   }
 }
 
-function declareTests<Case extends string, StackFixture extends Deployed>(
-  model: Model<Case, StackFixture>,
+function declareTests<Case extends string, Stack extends Deployed>(
+  model: Model<Case, Stack>,
   ofCase: Case,
+  depth: Depth,
 ) {
   const scenario = `${model.name} ${ofCase}`;
   const commands: Command[] = model.hasUpdate ? ["up", "update", "destroy"] : ["up", "destroy"];
   const { order = "", rejected = "", destroyed = "" } = model.ids ?? {};
-  let world: Fixture<Case, StackFixture>;
+  let fixture: Fixture<Case, Stack>;
   let deadlines: RequestDeadlines;
-  let fixture: StackFixture;
+  let created: Stack;
 
   before(async () => {
-    world = await model.start();
+    fixture = await model.start();
     deadlines = new RequestDeadlines();
   });
   after(async () => {
     deadlines.restore();
-    await world.stop();
+    await fixture.stop();
   });
   beforeEach(async () => {
-    world.reset();
-    fixture = await world.stack(ofCase);
+    fixture.reset();
+    created = await fixture.stack(ofCase);
   });
 
-  const rpcs = () => [...world.driver.rpcs(), ...(world.handler?.rpcs() ?? [])];
+  const rpcs = () => [...fixture.driver.rpcs(), ...(fixture.handler?.rpcs() ?? [])];
 
   /** Runs a command with a fault. The drivers then hold only its RPCs. */
   async function run(command: Command, at: AtApiPoint = () => undefined): Promise<RunResult> {
-    for (const driver of [world.driver, world.handler]) driver?.forget();
-    world.api.at = at;
-    const result = await (command === "destroy" ? fixture.stack.destroy() : fixture.stack.up());
-    world.api.at = () => undefined;
+    for (const driver of [fixture.driver, fixture.handler]) driver?.forget();
+    fixture.api.at = at;
+    const result = await (command === "destroy" ? created.stack.destroy() : created.stack.up());
+    fixture.api.at = () => undefined;
     return result;
   }
 
   async function prepare(command: Command): Promise<void> {
     if (command !== "up") assertSucceeded(await run("up"));
-    if (command === "update") world.edit?.(fixture);
+    if (command === "update") fixture.edit?.(created);
   }
 
   /** Asserts the result of an undisturbed command, and that a destroy then leaves nothing. */
   async function assertDone(command: Command): Promise<void> {
     if (command !== "destroy") {
-      await world.assertBound(fixture);
+      await fixture.assertBound(created);
       assertSucceeded(await run("destroy"));
     }
-    await world.assertNothingLeft(fixture);
+    await fixture.assertNothingLeft(created);
   }
 
   /** Injects a fault into each write once, and removes the write from the set. */
   function once(writes: Set<Write>, stage: ApiPoint["stage"], fault: AtApiPoint): AtApiPoint {
     return (point) => {
-      const write = [...writes].find((each) => point.stage === stage && isWrite(each, point, fixture.stack));
+      const write = [...writes].find((each) => point.stage === stage && isWrite(each, point, created.stack));
       return write !== undefined && writes.delete(write) ? fault(point) : undefined;
     };
   }
@@ -173,7 +193,7 @@ function declareTests<Case extends string, StackFixture extends Deployed>(
   it(`sends the recorded writes and RPCs, in order (UPDATE_TABLE=1 records them)${order}`, async () => {
     const lines: string[] = [];
     for (const command of commands) {
-      if (command === "update") world.edit?.(fixture);
+      if (command === "update") fixture.edit?.(created);
       let calls = 0;
       const addCalls = () => {
         for (const rpc of rpcs().slice(calls)) lines.push(`${command} | driver | call ${rpc}\n`);
@@ -182,52 +202,60 @@ function declareTests<Case extends string, StackFixture extends Deployed>(
       const result = await run(command, (point) => {
         addCalls();
         if (point.stage === "before")
-          lines.push(`${command} | ${fixture.stack.running ?? ""} | ${describeWrite(point)}\n`);
+          lines.push(`${command} | ${created.stack.running ?? ""} | ${describeWrite(point)}\n`);
         return undefined;
       });
       assertSucceeded(result);
       addCalls();
-      await (command === "destroy" ? world.assertNothingLeft(fixture) : world.assertBound(fixture));
+      await (command === "destroy" ? fixture.assertNothingLeft(created) : fixture.assertBound(created));
     }
     if (process.env["UPDATE_TABLE"] === "1") fs.writeFileSync(recordingOf(scenario), lines.join(""));
     assert.equal(lines.join(""), fs.readFileSync(recordingOf(scenario), "utf8"));
   });
 
-  for (const command of commands) {
-    for (const [title, how] of [
-      [`a rejected write stops ${command} before the next RPC, and a rerun resumes${rejected}`, rejection],
-      [`a lost response stops ${command} before the next RPC, and a rerun resumes`, lostResponse],
-    ] as const) {
-      it(title, async () => {
-        await prepare(command);
+  if (depth === "order") return;
+
+  for (const [title, how] of [
+    [`a rejected write stops each command before the next RPC, and a rerun resumes${rejected}`, rejection],
+    ["a lost response stops each command before the next RPC, and a rerun resumes", lostResponse],
+  ] as const) {
+    // The gate has this case, in rejections.test.ts.
+    if (how === rejection && model.name === "objectstorage") continue;
+    it(title, async () => {
+      for (const command of commands) {
+        if (command === "update") fixture.edit?.(created);
         for (const write of writesOf(scenario, command)) {
           const isOmitted = write.what === model.omitted?.what && write.stopsAt === model.omitted.stopsAt;
           if (how === rejection || !isOmitted) await failAt(command, write, how);
         }
         assertSucceeded(await run(command));
-        await assertDone(command);
-      });
-    }
+        await (command === "destroy" ? fixture.assertNothingLeft(created) : fixture.assertBound(created));
+      }
+    });
+  }
 
+  if (depth === "writes") return;
+
+  for (const command of commands) {
     it(`a read that hangs is repeated before the next RPC, or stops ${command} until a rerun`, async () => {
       await prepare(command);
       for (let hanging = 1, reads = Infinity; reads >= hanging - 1; hanging++) {
         reads = 0;
         // The check for Pods retries until its limit. Each read is listed with the number of RPCs before it.
         const sent: string[] = [];
-        world.api.atRead = (path) => {
+        fixture.api.atRead = (path) => {
           sent.push(`${rpcs().length} ${path}`);
           return ++reads === hanging ? hang() : undefined;
         };
         const result = await run(command);
-        world.api.atRead = () => undefined;
+        fixture.api.atRead = () => undefined;
         if (reads < hanging) assertSucceeded(result);
         else if (result.stoppedAt !== undefined) assert.match(result.message, timeout, `read ${hanging}`);
         else {
           assert.ok(sent.includes(sent[hanging - 1] ?? "", hanging), `${sent[hanging - 1]} was not repeated`);
           await assertDone(command);
-          world.reset();
-          fixture = await world.stack(ofCase);
+          fixture.reset();
+          created = await fixture.stack(ofCase);
           await prepare(command);
         }
       }
@@ -241,7 +269,7 @@ function declareTests<Case extends string, StackFixture extends Deployed>(
         let stopping: Pick<Write, "what" | "stopsAt"> | undefined;
         const fault: AtApiPoint = (point) => {
           if (!point.body.includes("resourceVersion"))
-            stopping = { what: describeWrite(point), stopsAt: fixture.stack.running ?? "" };
+            stopping = { what: describeWrite(point), stopsAt: created.stack.running ?? "" };
           return conflict;
         };
         result = await run(command, once(waiting, "before", fault));
@@ -257,29 +285,32 @@ function declareTests<Case extends string, StackFixture extends Deployed>(
     await prepare("destroy");
     for (const write of writesOf(scenario, "destroy").filter(({ sent }) => sent.length === 0)) {
       await failAt("destroy", write, rejection);
-      assertSucceeded(await fixture.stack.refresh(), write.what);
-      assertSucceeded(await fixture.stack.up(), write.what);
+      assertSucceeded(await created.stack.refresh(), write.what);
+      assertSucceeded(await created.stack.up(), write.what);
       assert.deepEqual(rpcs(), [], write.what);
-      await world.assertBound(fixture);
+      await fixture.assertBound(created);
     }
     await assertDone("up");
   });
 
   const disconnect = () => Promise.reject(new Error("the connection is closed"));
-  for (const [title, stage, fault] of [
+  const retriedFaults = [
     ["returns 429 for", "before", () => ({ code: 429, reason: "TooManyRequests", message: "try again" })],
     ["returns 500 for", "before", () => ({ code: 500, reason: "InternalError", message: "leader changed" })],
     ["disconnects before", "before", disconnect],
     ["disconnects after", "after", disconnect],
-  ] as const) {
+  ] as const;
+  for (const [title, stage, fault] of retriedFaults) {
+    // The client repeats a write that had no effect, whatever the model.
+    if (stage === "before" && model.name !== "objectstorage") continue;
     it(`no run fails and no RPC is repeated if the server ${title} every write once`, async () => {
       for (const command of commands) {
-        if (command === "update") world.edit?.(fixture);
+        if (command === "update") fixture.edit?.(created);
         const waiting = new Set(writesOf(scenario, command));
         assertSucceeded(await run(command, once(waiting, stage, fault)));
         assert.deepEqual([...waiting], []);
         assert.deepEqual(rpcs(), rpcsOf(scenario, command));
-        await (command === "destroy" ? world.assertNothingLeft(fixture) : world.assertBound(fixture));
+        await (command === "destroy" ? fixture.assertNothingLeft(created) : fixture.assertBound(created));
       }
     });
   }

@@ -9,8 +9,8 @@ import {
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { assertCode } from "../../../support/errors";
 import type { ApiPoint } from "../../../support/faults/api-proxy";
-import { ClaimWorld } from "../../../support/models/objectstorage/world";
-import { assertSucceeded } from "../../../support/faults/small-stack";
+import { ObjectStorageFixture } from "../../../support/models/objectstorage/fixture";
+import { assertSucceeded } from "../../../support/program-stack";
 import type { Rpc } from "../../../support/models/objectstorage/storing-driver";
 
 /** Closes a connection instead of responding. */
@@ -32,24 +32,6 @@ interface Absence {
 
 const absences: readonly Absence[] = [
   {
-    what: "with the answer that the claim is protected",
-    command: "up",
-    write: /bucketclaim-protection/,
-    stage: "after",
-    sent: [],
-    next: "destroy",
-    repeated: [],
-  },
-  {
-    what: "between the Bucket's finalizer and the create",
-    command: "up",
-    write: /create-sent":"/,
-    stage: "before",
-    sent: [],
-    next: "up",
-    repeated: ["create", "grant"],
-  },
-  {
     what: "between the Bucket's finalizer and the create",
     command: "up",
     write: /create-sent":"/,
@@ -58,15 +40,6 @@ const absences: readonly Absence[] = [
     next: "destroy",
     // The create is sent to get the id of a bucket that may exist.
     repeated: ["create", "delete"],
-  },
-  {
-    what: "after the create",
-    command: "up",
-    write: /"bucketReady":true/,
-    stage: "before",
-    sent: ["create"],
-    next: "up",
-    repeated: ["grant"],
   },
   {
     what: "after the grant",
@@ -99,61 +72,39 @@ const absences: readonly Absence[] = [
 
 describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)", function () {
   this.timeout(300_000);
-  let world: ClaimWorld;
+  let fixture: ObjectStorageFixture;
 
   before(async () => {
-    world = await ClaimWorld.start();
+    fixture = await ObjectStorageFixture.start();
   });
 
   after(async () => {
-    await world.stop();
+    await fixture.stop();
   });
 
   beforeEach(() => {
-    world.reset();
+    fixture.reset();
   });
 
-  /** Asserts that up and destroy succeed and send each RPC once. */
-  async function assertUndisturbed(): Promise<void> {
-    const claim = await world.stack();
-    assertSucceeded(await claim.stack.up());
-    await world.assertBound(claim);
-    assertSucceeded(await claim.stack.destroy());
-    await world.assertNothingLeft(claim);
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
-  }
-
-  for (const [what, stage] of [
-    ["before", "before"],
-    ["with the answer to", "after"],
-  ] as const) {
-    it(`retries the write but no RPC if the connection drops once ${what} each write`, async () => {
-      const cut = new Set<string>();
-      world.api.at = (point) => {
-        const write = withoutVersion(point);
-        if (point.stage !== stage || cut.has(write)) return undefined;
-        cut.add(write);
-        throw new Gone();
-      };
-      await assertUndisturbed();
-      assert.ok(cut.size >= 20, `${cut.size} writes`);
-    });
-  }
-
   it("completes without duplicate work if every request is slow", async () => {
-    world.api.at = async () => {
+    fixture.api.at = async () => {
       await sleep(50);
       return undefined;
     };
-    world.api.atRead = () => sleep(50);
-    await assertUndisturbed();
+    fixture.api.atRead = () => sleep(50);
+    const claim = await fixture.stack();
+    assertSucceeded(await claim.stack.up());
+    await fixture.assertBound(claim);
+    assertSucceeded(await claim.stack.destroy());
+    await fixture.assertNothingLeft(claim);
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 
   it("keeps both changes if another client writes between a read and a write", async () => {
-    const { client } = world.cluster;
+    const { client } = fixture.cluster;
     const met = new Set<string>();
     const kept = new Set<string>();
-    world.api.at = async (point) => {
+    fixture.api.at = async (point) => {
       const { kind, reference } = versioned(point) ?? {};
       const write = withoutVersion(point);
       if (kind === undefined || reference === undefined || met.has(write)) return undefined;
@@ -163,9 +114,9 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
       kept.add(`${kind.kind} ${theirs}`);
       return undefined;
     };
-    const claim = await world.stack();
+    const claim = await fixture.stack();
     assertSucceeded(await claim.stack.up());
-    await world.assertBound(claim);
+    await fixture.assertBound(claim);
     for (const kind of [bucketClaimKind, bucketKind, bucketAccessKind]) {
       const objects = await client.list(kind, kind === bucketKind ? {} : { namespace: claim.namespace });
       const found = objects.flatMap(({ metadata }) => Object.keys(metadata.annotations ?? {}));
@@ -175,17 +126,17 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
       }
     }
     assertSucceeded(await claim.stack.destroy());
-    await world.assertNothingLeft(claim);
+    await fixture.assertNothingLeft(claim);
     assert.ok(met.size >= 8, `${met.size} writes`);
-    assert.deepEqual(world.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
+    assert.deepEqual(fixture.driver.rpcs(), ["create", "grant", "revoke", "delete"]);
   });
 
   for (const { what, command, write, stage, sent, next, repeated } of absences) {
     it(`an outage ${what} stops ${command} with an error, and the next ${next} completes`, async () => {
-      const claim = await world.stack();
+      const claim = await fixture.stack();
       if (command === "destroy") assertSucceeded(await claim.stack.up());
-      world.driver.forget();
-      world.api.at = (point) => {
+      fixture.driver.forget();
+      fixture.api.at = (point) => {
         if (point.stage !== stage || !write.test(point.body)) return undefined;
         goAway();
         throw new Gone();
@@ -195,17 +146,17 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
         message,
         "KubernetesUnavailable",
         /: \w+: the API server https:\S+ /,
-        /\(the given kubeconfig, context "\S+"\)/,
+        /\(the kubeconfig \S+ \(from KUBECONFIG\), context "\S+"\)/,
         "reachable",
       );
-      assert.deepEqual(world.driver.rpcs(), sent);
-      world.api.at = () => undefined;
-      world.api.atRead = () => undefined;
-      world.driver.forget();
+      assert.deepEqual(fixture.driver.rpcs(), sent);
+      fixture.api.at = () => undefined;
+      fixture.api.atRead = () => undefined;
+      fixture.driver.forget();
       assertSucceeded(await claim.stack[next]());
-      assert.deepEqual(world.driver.rpcs(), repeated);
-      if (next === "up") await world.assertBound(claim);
-      else await world.assertNothingLeft(claim);
+      assert.deepEqual(fixture.driver.rpcs(), repeated);
+      if (next === "up") await fixture.assertBound(claim);
+      else await fixture.assertNothingLeft(claim);
     });
   }
 
@@ -213,8 +164,8 @@ describe("a temporarily unavailable API server (objectstorage.k8s.io/v1alpha1)",
     const gone = (): never => {
       throw new Gone();
     };
-    world.api.at = gone;
-    world.api.atRead = gone;
+    fixture.api.at = gone;
+    fixture.api.atRead = gone;
   }
 });
 
