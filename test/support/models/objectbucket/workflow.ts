@@ -50,6 +50,7 @@ export class ClaimWorkflow extends RecordedWorkflow<StoringDriver> {
   programHead(): string {
     return `
 import * as cosi from "pulumi-cosi";
+import { objectbucket } from "pulumi-cosi";
 const namespace = ${JSON.stringify(this.namespace)};
 const driver = new cosi.Driver("store", {
   endpoint: ${JSON.stringify(this.driver.fake.endpoint)}, connectTimeoutSeconds: 10, firstRetryDelayMilliseconds: 20,
