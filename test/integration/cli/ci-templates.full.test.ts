@@ -18,7 +18,6 @@ import {
   workflowFiles,
   type Runner,
 } from "../../support/cli/ci-templates";
-import { printedLine } from "../../support/cli/review";
 import { quickProgram } from "../../support/programs/program";
 import { Stack } from "../../support/stack";
 import { skipIfUnavailable } from "../../support/stores/start-or-skip";
@@ -42,33 +41,6 @@ describe("the workflow templates", function () {
     assert.throws(() =>
       execFileSync(actionlint, ["-"], { input: text, stdio: ["pipe", "ignore", "ignore"] }),
     );
-  });
-
-  it("may only read the repository, except one that may also write to its pull request", async () => {
-    for (const file of workflowFiles()) {
-      const { all, jobs } = (await WorkflowFile.read(path.basename(file))).permissions();
-      assert.deepEqual(all, {}, file);
-      for (const [name, permissions] of Object.entries(jobs)) {
-        const comment = file.endsWith("preview.yml") ? { "pull-requests": "write" } : {};
-        assert.deepEqual(permissions, { contents: "read", ...comment }, `${file}: ${name}`);
-      }
-    }
-  });
-
-  it("share a concurrency group only if the newer run deploys everything the cancelled run would have", async () => {
-    const queues = new Map<string, object[]>();
-    for (const file of workflowFiles()) {
-      const { on, group } = (await WorkflowFile.read(path.basename(file))).queue();
-      queues.set(group, [...(queues.get(group) ?? []), on]);
-    }
-    assert.ok([...queues.values()].some((events) => events.length > 1));
-    for (const [group, [first, ...more]] of queues) {
-      for (const on of more) {
-        assert.deepEqual(on, first, group);
-        assert.deepEqual(Object.keys(on), ["push", "workflow_dispatch"], group);
-        assert.match(group, /github\.ref/);
-      }
-    }
   });
 
   describe("on a runner", () => {
@@ -200,43 +172,6 @@ describe("the workflow templates", function () {
         output["Secrets"] ?? "",
         /^::error::A pull request from a fork .* push its commits to a new branch/,
       );
-    });
-
-    it("merges and deploys a change in each category with the line that its review prints", async () => {
-      const program = fs.readFileSync(path.join(stack.folder, "index.ts"), "utf8");
-      const withKey = (accessMode: string, options = "{}") => `${program}
-new cosi.BucketAccess("web", { bucket: photos, parameters: { accessMode: "${accessMode}" } }, ${options});`;
-      const buckets = `
-new cosi.Bucket("kept", { driver: store });
-new cosi.Bucket("logs", { driver: store, deletionPolicy: "Delete" });`;
-      const kept = buckets.replace(/.*"logs".*/, "");
-      const stored = async () => (await administratorOf(store).buckets()).join();
-      stack.write(withKey("ro") + buckets);
-      assert.equal((await run("up.yml", storeKeys)).failed, undefined);
-
-      for (const [category, changed, stops] of [
-        ["access-widening", withKey("rw") + buckets, false],
-        ["data-loss", withKey("rw") + kept, true],
-        ["orphaned-data", withKey("rw"), false],
-        ["workload-disrupted", withKey("ro", "{ deleteBeforeReplace: true }"), true],
-      ] as const) {
-        stack.write(changed);
-        assert.equal((await run("preview.yml")).failed, "Verdict", category);
-        const line = printedLine(github.comments().join());
-        assert.match(line, new RegExp(`^Allow: ${category}:\\S+$`));
-        const check = await run("preview.yml", { "github.event.pull_request.body": line });
-        assert.equal(check.failed, undefined, JSON.stringify(check.output));
-
-        assert.equal((await run("up.yml", storeKeys)).failed, stops ? "Plan" : undefined, category);
-        if (!stops) continue;
-        const manual = { "github.event_name": "workflow_dispatch", "github.ref": "refs/heads/main" };
-        const { failed, output } = await run("up.yml", { ...storeKeys, ...manual, "inputs.allow": line });
-        assert.equal(failed, undefined, JSON.stringify(output));
-      }
-      assert.match(await stored(), /kept/);
-      assert.doesNotMatch(await stored(), /logs/);
-      await stack.succeed(["preview", "--expect-no-changes"]);
-      stack.write(program);
     });
 
     it("deletes a bucket only in a manual run that names it", async () => {

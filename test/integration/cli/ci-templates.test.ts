@@ -45,6 +45,33 @@ describe("the CI templates", () => {
     }
   });
 
+  it("may only read the repository, except one that may also write to its pull request", async () => {
+    for (const file of workflowFiles()) {
+      const { all, jobs } = (await WorkflowFile.read(path.basename(file))).permissions();
+      assert.deepEqual(all, {}, file);
+      for (const [name, permissions] of Object.entries(jobs)) {
+        const comment = file.endsWith("preview.yml") ? { "pull-requests": "write" } : {};
+        assert.deepEqual(permissions, { contents: "read", ...comment }, `${file}: ${name}`);
+      }
+    }
+  });
+
+  it("share a concurrency group only if the newer run deploys everything the cancelled run would have", async () => {
+    const queues = new Map<string, object[]>();
+    for (const file of workflowFiles()) {
+      const { on, group } = (await WorkflowFile.read(path.basename(file))).queue();
+      queues.set(group, [...(queues.get(group) ?? []), on]);
+    }
+    assert.ok([...queues.values()].some((events) => events.length > 1));
+    for (const [group, [first, ...more]] of queues) {
+      for (const on of more) {
+        assert.deepEqual(on, first, group);
+        assert.deepEqual(Object.keys(on), ["push", "workflow_dispatch"], group);
+        assert.match(group, /github\.ref/);
+      }
+    }
+  });
+
   it("repeat the review when a description is edited, and report to a merge queue", async () => {
     const { on } = (await WorkflowFile.read("preview.yml")).queue();
     assert.deepEqual(on, {
