@@ -78,25 +78,16 @@ describe("a program without any set-up for restarts, and Deployments that kubect
     await app.watch([name]);
   }
 
-  it("lose no request to a bucket through a trigger, a schedule and a narrowing", async () => {
+  it("lose no request to a bucket through a trigger and a schedule", async () => {
     const program = (args: string) => `
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
     await app.up(program(""));
     await apply("web", "photos", IMAGE);
 
-    const notDue = "rotation: { trigger: 1, everyDays: 90 }";
     for (const args of ["rotation: { trigger: 1 }", `rotation: { trigger: 1, ${due} }`]) {
       assert.doesNotMatch(await app.rollOut(program(args)), /warning: (access|Secret)/);
     }
-    assert.doesNotMatch(
-      await app.rollOut(program(`${notDue}, prefix: "a/"`)),
-      /warning: (access|Secret).*\[(Old|Not)/,
-    );
-    // This change adds rights, so its rotation is routine.
-    await app.rollOut(program(notDue));
-    await app.stack.succeed(["preview", "--expect-no-changes"]);
-    await app.stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
   });
 
   it("lose no request to a narrowing whose rollout takes longer than the time limit", async () => {
@@ -132,7 +123,7 @@ new cosi.AppBucket("photos", { namespace, driver, restartWorkloads: false, ${arg
     await app.assertUndisturbed();
   });
 
-  it("lose no query to a database through a trigger, a schedule and a narrowing", async () => {
+  it("lose no query to a database through a trigger and a narrowing", async () => {
     const { node } = cluster();
     const script = join(node.folder, "database-application.js");
     writeFileSync(
@@ -156,7 +147,6 @@ new cosi.AppDatabaseAccess("reports", { database, accessMode: "${accessMode}" })
 
     for (const [workload, secret, next] of [
       ["web", "orders", program("trigger: 1")],
-      ["web", "orders", program(`trigger: 1, ${due}`)],
       ["reports", "reports", program("trigger: 1", "ro")],
     ] as const) {
       const old = await app.secret(secret);

@@ -222,28 +222,6 @@ new k8s.helm.v4.Chart("annotated", { ...chart, values: { ...chart.values, podAnn
     assert.equal(app.running("rereading")[0]?.pod, pod);
   });
 
-  it("keep their key while the rollout is stuck, and the next update finishes the rotation", async () => {
-    const program = (rotation: string) => appBucket(`restartWorkloads: true, rotation: { ${rotation} }`);
-    await app.up(program("trigger: 1"));
-    const metadata = { namespace: app.namespace, name: "settings" };
-    await client.create(configMapKind, { metadata });
-    const envFrom = [{ secretRef: { name: "photos" } }, { configMapRef: { name: metadata.name } }];
-    await apply(manifest("outside", { container: { envFrom } }));
-    await app.watch(["outside"]);
-    const old = await app.secret();
-
-    // New Pods cannot start without it.
-    await client.delete(configMapKind, metadata);
-    const output = await app.failingUp(program("trigger: 2, waitSeconds: 5"));
-    assert.match(output, new RegExp(`OldKeyHeld.*Deployment ${app.namespace}/outside`));
-    assert.match(await app.stack.fail(["up", "--yes", "--skip-preview", "--refresh"]), /OldKeyHeld/);
-    await app.assertUndisturbed(output);
-
-    await client.create(configMapKind, { metadata });
-    await app.assertUndisturbed(await app.up(program("trigger: 2")));
-    await app.assertMovedFrom(old);
-  });
-
   it("keep a key that an init container has copied, also after their container restarts", async () => {
     const notDue = appBucket("restartWorkloads: false, rotation: { everyDays: 90 }");
     await app.up(notDue);

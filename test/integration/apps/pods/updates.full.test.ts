@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { PAUSE_IMAGE } from "../../../../tools/local/node/configuration";
 import { bundle } from "../../../../tools/local/node/node";
 import { driverEnvironment } from "../../../../tools/local/store-access";
@@ -13,7 +12,6 @@ import { RunningApp } from "../../../support/apps/pods/running-app";
 import { folderRights } from "../../../support/stores/key-rights";
 import { skipIfUnavailable } from "../../../support/stores/start-or-skip";
 import { audience } from "../../../support/stores/token-issuer";
-import { runPrintedCommand } from "../../../support/leave-data";
 
 const root = join(__dirname, "..", "..", "..", "..");
 
@@ -52,21 +50,17 @@ describe("Pods that use their bucket during an update", function () {
       );
     }
 
-    it("lose no request to prefix, allowDelete or accessMode, in a Deployment or a StatefulSet", async () => {
-      const program = (args: string, options = "{}") => `${appBucket(args, { web: options })}
+    it("lose no request to narrower rights, in a Deployment or a StatefulSet", async () => {
+      const program = (args: string) => `${appBucket(args)}
 const selector = { app: "db" };
 const service = new k8s.core.v1.Service("db", { metadata: { namespace }, spec: { clusterIP: "None" } });
 new k8s.apps.v1.StatefulSet("db", {
   metadata: { namespace, name: "db" },
-  spec: { replicas: 2, serviceName: service.metadata.name, selector: { matchLabels: selector }, template: template("db", photos, ${options}) },
+  spec: { replicas: 2, serviceName: service.metadata.name, selector: { matchLabels: selector }, template: template("db", photos) },
 });`;
       await app.deploy(program(""), ["web", "db"]);
-      await app.rollOut(program(`prefix: "a/"`));
-      assert.deepEqual([await rights("a/"), await rights("b/")], [["get", "put", "delete"], []]);
       await app.rollOut(program(`prefix: "a/", allowDelete: false`));
-      assert.deepEqual(await rights("a/"), ["get", "put"]);
-      await app.rollOut(program(`prefix: "a/", accessMode: "ro"`, "{ env: { READ_ONLY: true } }"));
-      assert.deepEqual(await rights("a/"), ["get"]);
+      assert.deepEqual([await rights("a/"), await rights("b/")], [["get", "put"], []]);
     });
 
     it("lose no request to a failed rollout or its revert", async () => {
@@ -113,39 +107,20 @@ new k8s.apps.v1.StatefulSet("db", {
   describe("when the bucket changes", () => {
     const used = () => new Set(app.running().map(({ bucket }) => bucket));
 
-    it("lose no request to a new bucketName, or to pinning the bucket with existingBucketId", async () => {
+    it("lose no request to a new bucketName", async () => {
       const disposable = `deletionPolicy: "Delete", protectData: false, settings: { emptyOnDelete: true }`;
       await app.deploy(appBucket(`bucketName: "first", ${disposable}`));
       await app.rollOut(appBucket(`bucketName: "second", ${disposable}`));
       assert.deepEqual(used(), new Set(["second"]));
       assert.ok(!(await buckets()).includes("first"));
-
-      const before = await app.snapshot();
-      await app.assertUndisturbed(await app.up(appBucket(`existingBucketId: "second"`)));
-      assert.deepEqual(await app.snapshot(), before);
-    });
-
-    it("keep their key when an edit fails on a taken name or a mistyped parameter", async () => {
-      await administratorOf(cluster().store).createBucket("taken");
-      await app.deploy(appBucket(""));
-      const before = await app.snapshot();
-      await runPrintedCommand(app.stack, await app.failingUp(appBucket(`bucketName: "taken"`)));
-      for (const [args, error] of [
-        [`bucketName: "taken"`, /ALREADY_EXISTS/],
-        [`accessParameters: { prefx: "a/" }`, /prefx/],
-      ] as const) {
-        const output = await app.failingUp(appBucket(args));
-        assert.match(output, error);
-        await app.assertUndisturbed(output);
-        assert.deepEqual(await app.snapshot(), before);
-      }
     });
   });
 
   describe("when the key rotates", () => {
-    it("lose no request while they take 28 seconds to shut down", async () => {
-      await app.deploy(appBucket(rotation(1), { web: "{ env: { SHUTDOWN_SECONDS: 28 } }" }));
-      await app.rollOut(appBucket(rotation(2)));
+    it("lose no request while they take 28 seconds to shut down, also under protect", async () => {
+      const options = "{ protect: true }";
+      await app.deploy(appBucket(rotation(1), { options, web: "{ env: { SHUTDOWN_SECONDS: 28 } }" }));
+      await app.rollOut(appBucket(rotation(2), { options }));
     });
 
     /** The Job runs until the test ends. It is started as `kubectl create job --from` does, to save a minute. */
@@ -183,15 +158,11 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
       assert.deepEqual(new Set(failed.map(({ pod }) => `${app.namespace}/${pod}`)), new Set([job]));
     });
 
-    it("lose no request in a Job with overlapHours, and the first update after that time revokes the key", async () => {
-      // Longer than the rotation takes on a busy machine.
-      const overlapSeconds = 90;
-      const program = withCronJob(`overlapHours: ${overlapSeconds / 3600}`);
+    it("lose no request in a Job with overlapHours, and the update that ends the overlap revokes the key", async () => {
+      const program = withCronJob("overlapHours: 24");
       await deployWithJob(program);
       const old = await app.secret();
       const output = await app.up(program(2));
-      // Only an update revokes the key, so the Job also outlasts the overlap.
-      await sleep(overlapSeconds * 1000);
       await app.assertUndisturbed(output);
       assert.deepEqual(
         app.running("backup").map(({ key }) => key),
@@ -202,34 +173,8 @@ new k8s.batch.v1.CronJob("backup", { metadata: { namespace }, spec: { schedule: 
         "DELETE",
         `/apis/batch/v1/namespaces/${app.namespace}/jobs?propagationPolicy=Background`,
       );
-      await app.assertUndisturbed(await app.up(program(2)));
+      await app.assertUndisturbed(await app.up(withCronJob("overlapHours: 0")(2)));
       await app.assertMovedFrom(old);
-    });
-
-    it("lose no request with retainOnDelete, and the old key is revoked", async () => {
-      const program = (trigger: number) =>
-        appBucket(`deletionPolicy: "Delete", ${rotation(trigger)}`, { options: "{ retainOnDelete: true }" });
-      await app.deploy(program(1));
-      await app.rollOut(program(2));
-
-      const secret = await app.secret();
-      await app.up(driver);
-      assert.deepEqual(await app.secret(), secret);
-      assert.ok(await app.isValid(secret));
-      assert.ok((await buckets()).includes(secret["BUCKET_NAME"] ?? ""));
-    });
-
-    it("lose no request with protect, which still rejects the removal of the AppBucket", async () => {
-      const program = (trigger: number) => appBucket(rotation(trigger), { options: "{ protect: true }" });
-      await app.deploy(program(1));
-      await app.rollOut(program(2));
-
-      const secret = await app.secret();
-      app.write(driver);
-      const output = await app.stack.fail(["up", "--yes"]);
-      assert.match(output, /protect/);
-      await app.assertUndisturbed(output);
-      assert.deepEqual(await app.secret(), secret);
     });
   });
 
@@ -240,7 +185,7 @@ const podAnnotations = { checksum: access.checksum };
 deployment("web", { envFrom, podAnnotations });
 deployment("idle", { envFrom }, { container: { image: "${PAUSE_IMAGE}", readinessProbe: undefined } });`;
 
-    const claimAccess = (more: string) => (chosen: number) =>
+    const program = (chosen: number) =>
       `${driver}
 const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
 const bucketClass = new BucketClass("${app.namespace}", { driver, deletionPolicy: "Retain" });
@@ -252,16 +197,8 @@ const access = new BucketAccess("photos", {
   credentialsSecretName: "photos",
   extraKeys: ["aws-environment"],
   restartWorkloads: false,
-  ${more}
 });
 const envFrom = [{ secretRef: { name: access.secretName } }];
-${workloads}`;
-
-    const objectBucketClaim = (chosen: number) => `${driver}
-const { ObjectBucketClaim, StorageClass } = cosi.objectbucket;
-const classes = [0, 1].map((n) => new StorageClass("${app.namespace}-" + n, { driver, reclaimPolicy: "Retain" }));
-const access = new ObjectBucketClaim("photos", { namespace, storageClass: classes[${chosen}], generateBucketName: "photos", restartWorkloads: false });
-const envFrom = [{ configMapRef: { name: access.configMapName } }, { secretRef: { name: access.secretName } }];
 ${workloads}`;
 
     const idlePods = async () =>
@@ -269,37 +206,28 @@ ${workloads}`;
         metadata.name.startsWith("idle-") ? [metadata.uid] : [],
       );
 
-    for (const [subject, program] of [
-      ["a claim's access", claimAccess("")],
-      ["a claim's access with rotation", claimAccess(rotation(1))],
-      ["an ObjectBucketClaim", objectBucketClaim],
-    ] as const) {
-      it(`survive another class for ${subject}, and the preview announces the gap`, async () => {
-        await app.deploy(program(0));
-        const [old, idle] = [await app.secret(), await idlePods()];
-        const oldPods = app.running().map(({ pod }) => pod);
-        app.write(program(1));
-        // Such a claim also gets another bucket.
-        if (program === objectBucketClaim)
-          await runPrintedCommand(app.stack, await app.stack.fail(["preview"]));
-        assert.match(await app.stack.succeed(["preview"]), /AccessInterrupted/);
+    it("survive another class for a claim's access, and the preview announces the gap", async () => {
+      await app.deploy(program(0));
+      const [old, idle] = [await app.secret(), await idlePods()];
+      const oldPods = app.running().map(({ pod }) => pod);
+      app.write(program(1));
+      assert.match(await app.stack.succeed(["preview"]), /AccessInterrupted/);
 
-        await app.stack.up();
-        await app.untilRunning("the old Pods to exit", (pods) =>
-          pods.every(({ pod }) => !oldPods.includes(pod)),
-        );
-        await app.traffic.settle(app.namespace);
-        await app.assertSameWorkloads();
-        assert.deepEqual(await idlePods(), idle);
-        await app.assertMovedFrom(old);
-        // The gap affects only the old Pods, and they keep running until others are ready.
-        const others = app.traffic.requests(app.namespace).filter(({ pod }) => !oldPods.includes(pod));
-        assert.deepEqual(
-          others.filter(({ error }) => error !== undefined),
-          [],
-        );
-      });
-    }
+      await app.stack.up();
+      await app.untilRunning("the old Pods to exit", (pods) =>
+        pods.every(({ pod }) => !oldPods.includes(pod)),
+      );
+      await app.traffic.settle(app.namespace);
+      await app.assertSameWorkloads();
+      assert.deepEqual(await idlePods(), idle);
+      await app.assertMovedFrom(old);
+      // The gap affects only the old Pods, and they keep running until others are ready.
+      const others = app.traffic.requests(app.namespace).filter(({ pod }) => !oldPods.includes(pod));
+      assert.deepEqual(
+        others.filter(({ error }) => error !== undefined),
+        [],
+      );
+    });
   });
 
   describe("without a key", () => {

@@ -107,12 +107,6 @@ export class RunningApp {
     assert.equal((await this.accounts()).length, 1);
   }
 
-  /** The Secret, Pods and accounts, to show that an update left them alone. */
-  async snapshot(): Promise<unknown> {
-    const pods = new Set(this.running().map(({ pod }) => pod));
-    return { secret: await this.secret(), pods, accounts: await this.accounts() };
-  }
-
   /** The latest request of each running Pod. */
   running(workload?: string): Request[] {
     return this.traffic
