@@ -142,16 +142,14 @@ export function describeApplications(storeName: StoreName, applications: readonl
           await writeAndRead(whole, readOnly);
         });
 
-        it("writes and reads below a prefix", async () => {
-          const [secret = {}] = await deploy(name, { ...inputs, prefix, ...withPrefix });
+        it("writes and reads below a prefix, with a key that cannot delete what it wrote", async () => {
+          const narrow = { prefix, ...withPrefix, allowDelete: false, ...withoutDelete };
+          const [secret = {}] = await deploy(name, { ...inputs, ...narrow });
+
           await writeAndRead(secret);
+
           const outside = (await objectKeys(secret)).filter((key) => !key.startsWith(prefix));
           assert.deepEqual(outside, []);
-        });
-
-        it("writes and reads with a key that cannot delete what it wrote", async () => {
-          const [secret = {}] = await deploy(name, { ...inputs, allowDelete: false, ...withoutDelete });
-          await writeAndRead(secret);
           await assertCannotDelete(secret);
         });
 
@@ -170,13 +168,6 @@ export function describeApplications(storeName: StoreName, applications: readonl
             // Some clients ignore a lock that they cannot remove, and fail in the next run.
             await container.write(newWord());
             await assertCannotWrite(container);
-          });
-
-          it("removes its locks below a prefix with a key that cannot delete", async () => {
-            const narrow = { prefix, ...withPrefix, allowDelete: false, ...withoutDelete };
-            const [secret = {}] = await deploy(name, { ...inputs, ...narrow });
-            await writeAndRead(secret);
-            await assertCannotDelete(secret);
           });
         }
       });
