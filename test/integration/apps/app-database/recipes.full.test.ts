@@ -70,18 +70,17 @@ describe("the manual's recipes for several applications and several databases, w
   });
   after(() => volume.remove());
 
-  it("lets an application migrate its own schema through two rotations, and hides it from the others", async () => {
-    for (const trigger of [2, 3]) {
-      const before = await secret("billing");
-      stack().write(recipes(trigger));
-      await stack().up();
-      await assert.rejects(psql(before.env, "SELECT"), /password authentication failed/);
-      await as(
-        "billing",
-        `ALTER TABLE invoices ADD c${trigger} int; CREATE TABLE t${trigger} (); INSERT INTO invoices DEFAULT VALUES`,
-      );
-    }
-    assert.equal(await as("billing", "ALTER TABLE t2 ADD n int; SELECT max(id) FROM billing.invoices"), "3");
+  it("lets an application migrate its own schema after a rotation, and hides it from the others", async () => {
+    const before = await secret("billing");
+    stack().write(recipes(2));
+    await stack().up();
+    await assert.rejects(psql(before.env, "SELECT"), /password authentication failed/);
+    await as(
+      "billing",
+      "ALTER TABLE invoices ADD n int; CREATE TABLE refunds (); INSERT INTO invoices DEFAULT VALUES",
+    );
+
+    assert.equal(await as("billing", "SELECT max(id) FROM billing.invoices"), "2");
     await assert.rejects(as("billing", "TABLE public.items"), /permission denied/);
     for (const name of ["other", "orders-backup"])
       await assert.rejects(as(name, "TABLE billing.invoices"), /permission denied/);

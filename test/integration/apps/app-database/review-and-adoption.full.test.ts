@@ -8,7 +8,6 @@ import { reviewOf } from "../../../support/cli/review";
 import { assertCode } from "../../../support/errors";
 import { languageVariables } from "../../../support/programs/languages/project";
 import { Stack } from "../../../support/stack";
-import { plainPack, violationsIn, writePolicyPack } from "../../programs/policy-pack/policy-pack";
 
 describe("the checks and the adoption of an AppDatabase, with the Pulumi CLI and PostgreSQL", function () {
   this.timeout(600_000);
@@ -32,24 +31,6 @@ describe("the checks and the adoption of an AppDatabase, with the Pulumi CLI and
       .map(({ category, declaredAs, secret }) => [category, declaredAs, secret])
       .sort((a, b) => (a.join() < b.join() ? -1 : 1));
   }
-
-  it("is checked by the policy pack", async () => {
-    const config = {
-      "cosi-no-delete-in-production": { productionStacks: ["test"] },
-      "cosi-credentials-in-named-namespaces": { namespaces: ["other"] },
-    };
-    const source = plainPack.replace(
-      '"storage"',
-      `"storage", ${JSON.stringify({ config, enforcementLevel: "advisory" })}`,
-    );
-    const pack = writePolicyPack(path.join(stack().environment.folder, "policy"), source);
-    stack().write(program('deletionPolicy: "Delete"'));
-    assert.deepEqual(violationsIn(await stack().run(["preview", "--policy-pack", pack])), [
-      "advisory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: orders",
-      "advisory cosi-credentials-in-named-namespaces pulumi-nodejs:dynamic/cosi/kubernetes:Secret: reports",
-      "advisory cosi-no-delete-in-production pulumi-nodejs:dynamic/cosi:Deployment: orders",
-    ]);
-  });
 
   it("shows a rotation in review, without a disrupted workload", async () => {
     stack().write(

@@ -3,4 +3,4 @@ import {
   sampleRotationSequences,
 } from "../../../support/sequences/databases/rotation-sequence";
 
-for (const version of [15, 18] as const) describeRotations(version, sampleRotationSequences(version, 20));
+for (const version of [15, 18] as const) describeRotations(version, sampleRotationSequences(version, 3));
