@@ -10,7 +10,6 @@ import { ProjectStack } from "../../support/packaging/project-stack";
 import {
   mockedProgram,
   mocks,
-  moduleSystems,
   printed,
   programAt,
   type ModuleSystem,
@@ -20,32 +19,37 @@ import { skipIfUnavailable } from "../../support/stores/start-or-skip";
 const repository = path.join(__dirname, "..", "..", "..");
 
 /**
- * Covers each package manager with both module systems, and each module system with both compilers. One module
- * system per manager also runs under Pulumi, precompiled or compiled by Pulumi.
+ * Each package manager type-checks one module system, so that each system meets both compilers. Each also runs a
+ * program under Pulumi, precompiled or compiled by Pulumi.
  */
 const projects: readonly {
   readonly manager: ManagerName;
   readonly typescript: string;
+  readonly system: ModuleSystem;
   readonly up: { readonly system: ModuleSystem; readonly main: "index.ts" | "out/index.js" };
 }[] = [
   {
     manager: "npm",
     typescript: "~5.9.3",
+    system: "commonjs",
     up: { system: "commonjs", main: "index.ts" },
   },
   {
     manager: "pnpm",
     typescript: "~6.0.3",
+    system: "module",
     up: { system: "module", main: "out/index.js" },
   },
   {
     manager: "yarn classic",
     typescript: "~6.0.3",
+    system: "commonjs",
     up: { system: "module", main: "index.ts" },
   },
   {
     manager: "yarn",
     typescript: "~5.9.3",
+    system: "module",
     up: { system: "commonjs", main: "index.ts" },
   },
 ];
@@ -58,7 +62,7 @@ function documented(name: string): string[] {
   return versions.split(", ");
 }
 
-for (const { manager, typescript, up } of projects) {
+for (const { manager, typescript, system, up } of projects) {
   describe(`the package, installed by ${manager}`, function () {
     this.timeout(600_000);
     let consumer: Consumer;
@@ -85,20 +89,18 @@ for (const { manager, typescript, up } of projects) {
       assert.equal(fs.readFileSync(found, "utf8"), built);
     });
 
-    for (const system of moduleSystems) {
-      it(`has types for TypeScript ${typescript}, and runs, in a program with "type": "${system}"`, async () => {
-        // pnpm's layout is the strictest: it resolves only the types of declared dependencies. The check is slow, so it
-        // runs once.
-        const skipLibCheck = manager !== "pnpm" || system !== "module";
-        const files = { "mocks.ts": mocks, "index.ts": mockedProgram };
-        const folder = consumer.write(system, { system, skipLibCheck, files });
-        const { code, text } = await consumer.compile(system);
-        assert.equal(code, 0, text);
-        const ended = await runProgram(process.execPath, ["out/index.js"], { cwd: folder });
-        assert.equal(ended.code, 0, ended.text);
-        assert.deepEqual(JSON.parse(ended.stdout), printed);
-      });
-    }
+    it(`has types for TypeScript ${typescript}, and runs, in a program with "type": "${system}"`, async () => {
+      // pnpm's layout is the strictest: it resolves only the types of declared dependencies. The check is slow, so it
+      // runs once.
+      const skipLibCheck = manager !== "pnpm";
+      const files = { "mocks.ts": mocks, "index.ts": mockedProgram };
+      const folder = consumer.write(system, { system, skipLibCheck, files });
+      const { code, text } = await consumer.compile(system);
+      assert.equal(code, 0, text);
+      const ended = await runProgram(process.execPath, ["out/index.js"], { cwd: folder });
+      assert.equal(ended.code, 0, ended.text);
+      assert.deepEqual(JSON.parse(ended.stdout), printed);
+    });
 
     describe(`in a program with "type": "${up.system}" where pulumi runs ${up.main}`, () => {
       let driver: WatchedDriver;

@@ -20,6 +20,7 @@ const models: readonly string[] = Object.keys(entries)
 describe("the package's entry points, installed from its tarball", function () {
   this.timeout(600_000);
   let folder: string;
+  let installed: string;
   let tarball: Tarball;
   let consumer: Consumer;
 
@@ -27,6 +28,7 @@ describe("the package's entry points, installed from its tarball", function () {
     await skipIfUnavailable(this, "package managers", provideConsumers());
     consumer = await consumerWith("npm", "~5.9.3");
     folder = consumer.folder;
+    installed = path.join(folder, "node_modules", "pulumi-cosi");
     tarball = (await publishedPackage()).tarball;
   });
 
@@ -123,7 +125,6 @@ describe("the package's entry points, installed from its tarball", function () {
   });
 
   it("import only packages declared in package.json, as a strict node_modules layout requires", () => {
-    const installed = path.join(folder, "node_modules", "pulumi-cosi");
     const manifest = JSON.parse(fs.readFileSync(path.join(installed, "package.json"), "utf8")) as Record<
       "dependencies" | "peerDependencies",
       Record<string, string>
@@ -145,7 +146,6 @@ describe("the package's entry points, installed from its tarball", function () {
   });
 
   it("pass publint and Are the Types Wrong", async () => {
-    const installed = path.join(folder, "node_modules", "pulumi-cosi");
     const { messages, pkg } = await publint({ pkgDir: installed, pack: false });
     assert.deepEqual(
       messages.filter(({ type }) => type !== "suggestion").map((message) => formatMessage(message, pkg)),
@@ -159,6 +159,63 @@ describe("the package's entry points, installed from its tarball", function () {
     });
     assert.ok(found.types !== false, "there are no types");
     assert.deepEqual(found.problems, []);
+  });
+
+  it("come with only the manual and the runtime files, compiled from the current sources", () => {
+    const documents =
+      /^(README|CHANGELOG|CONTRIBUTING|SECURITY|LICENSE|Containerfile|package)(\.md|\.json)?$|^(drivers\/\w+|docs|docs\/reference)\/.*\.md$|^docs\/images\/.*\.svg$/;
+    // The manual links to these.
+    const linked =
+      /^examples\/(?!.*(node_modules\/|dist\/|\.tgz$))|^rbac\/[\w-]+\.yaml$|^drivers\/s3\/aws\/[\w-]+\.json$|^test\/(compat|requirements)\/[\w-]+\.md$/;
+    const generated =
+      /^proto\/[\w.-]+\/.*\.(proto|yaml)$|^dist\/gen\/[\w.-]+\/image\.binpb$|^dist\/provider\/plugin\/schema\.json$|^dist\/(provider\/pulumi\/inputs|components\/\w+)\/argument-types\.json$/;
+    const bundled =
+      /^dist\/gen\/((kubeconfig|libraries|prometheus)\/(index\.js|LICENSES\.txt)|kubeconfig\/index\.d\.ts)$/;
+    const compiled =
+      /^dist\/((index|core|(?:provider|components|drivers|cli|policy|testing|gen)\/.*?))(\.d\.ts|\.js|\.js\.map)$/;
+    const foreign = tarball.contents.filter((file) => {
+      if ([documents, linked, generated, bundled].some((kind) => kind.test(file))) return false;
+      const source = compiled.exec(file)?.[1];
+      return source === undefined || !fs.existsSync(path.join(repository, `${source}.ts`));
+    });
+    assert.deepEqual(foreign, []);
+    for (const needed of ["dist/index.js", "dist/index.d.ts", "dist/gen/cosi.v1alpha1/image.binpb"]) {
+      assert.ok(tarball.contents.includes(needed), needed);
+    }
+  });
+
+  it("come with no path from the build machine", () => {
+    const places = [repository, path.dirname(repository), process.env["HOME"]].filter(
+      (place): place is string => place !== undefined && place.length > 1,
+    );
+    const found = tarball.contents.filter((file) => {
+      const text = fs.readFileSync(path.join(installed, file), "latin1");
+      return places.some((place) => text.includes(`${place}/`));
+    });
+    assert.deepEqual(found, []);
+  });
+
+  it("include pulumi-cosi, which prints its usage", async () => {
+    const bin = path.join(folder, "node_modules", ".bin", "pulumi-cosi");
+    const { code, text } = await runProgram(bin, ["--help"], { cwd: folder });
+    assert.equal(code, 0, text);
+    assert.match(text, /conformance/);
+  });
+
+  it("include cosi-driver-s3, which prints its required settings", async () => {
+    const bin = path.join(folder, "node_modules", ".bin", "cosi-driver-s3");
+    const env = { PATH: process.env["PATH"] };
+    const { code, text } = await runProgram(bin, [], { cwd: folder, env });
+    assert.equal(code, 78, text);
+    assert.match(text, /COSI_ENDPOINT/);
+  });
+
+  it("include deployment-driver-postgres, which prints its required settings", async () => {
+    const bin = path.join(folder, "node_modules", ".bin", "deployment-driver-postgres");
+    const env = { PATH: process.env["PATH"] };
+    const { code, text } = await runProgram(bin, [], { cwd: folder, env });
+    assert.equal(code, 78, text);
+    assert.match(text, /Deployment_ENDPOINT/);
   });
 });
 

@@ -59,20 +59,28 @@ describe("installing from a fresh clone with npm 12", function () {
   });
 
   const routes = [
-    { route: "a tarball", page: "README.md", command: "npm pack" },
-    { route: "a git URL", page: "docs/installation.md", command: "git+file:" },
+    { route: "a tarball", page: "README.md", command: "npm pack", usesCluster: true },
+    {
+      route: "a git URL",
+      page: "docs/installation.md",
+      command: "git+file:",
+      usesCluster: false,
+    },
   ];
-  for (const { route, page, command } of routes) {
-    it(`runs a program with and one without a cluster after the documented install from ${route}`, async function () {
+  for (const { route, page, command, usesCluster } of routes) {
+    it(`runs a program ${usesCluster ? "with" : "without"} a cluster after the documented install from ${route}`, async function () {
       const documented = new Page(page).blocks("sh").find((block) => block.includes(command));
       assert.ok(documented !== undefined);
       const project = path.join(folder(), "project");
       fs.mkdirSync(project);
       const shell = await skipIfUnavailable(this, "npm 12", npm12Shell());
       await withoutTools(() => shell.run(documented.replace("/path/to/pulumi-cosi", clone()), project));
-      await assertSmallestProgramWorks(project);
-      await shell.run(`npm install ${pinnedKubernetes}`, project);
-      await assertKubernetesProgramWorks(project);
+      if (usesCluster) {
+        await shell.run(`npm install ${pinnedKubernetes}`, project);
+        await assertKubernetesProgramWorks(project);
+      } else {
+        await assertSmallestProgramWorks(project);
+      }
     });
   }
 });

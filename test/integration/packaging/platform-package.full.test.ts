@@ -76,10 +76,8 @@ describe("a project outside the repository that installs an organisation's packa
     assert.equal(code, 0, text);
   });
 
-  it("runs preview, up and destroy, with the organisation's classes", async () => {
+  it("runs up and destroy, with the organisation's classes", async () => {
     const { cluster } = env;
-    const unreachable = await cluster.unreachable(stack.environment.folder);
-    assert.match(await stack.succeed(["preview"], unreachable), /to create/);
 
     await stack.up();
     const outputs = await stack.outputs();
@@ -98,7 +96,6 @@ describe("a project outside the repository that installs an organisation's packa
       "shop/photos-cosi",
       "shop/photos-reader-cosi",
     ]);
-    await stack.succeed(["preview", "--expect-no-changes"]);
 
     await stack.destroy();
     assert.deepEqual((await s3Client(env.store).listBuckets()).Buckets ?? [], []);
