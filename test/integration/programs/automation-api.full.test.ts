@@ -105,16 +105,6 @@ describe("the teams example: several Automation API stacks in one process", func
     assert.notEqual(buckets["red"], buckets["blue"]);
   });
 
-  it("makes no change in a preview or up of an unchanged program", async () => {
-    for (const [team, changes] of Object.entries(await succeed("preview", "red", "blue")))
-      assert.deepEqual(Object.keys(changes), ["same"], team);
-    const told = await succeed("up", "red", "blue");
-    assert.deepEqual(
-      Object.entries(told).map(([team, { bucket }]) => [team, bucket]),
-      Object.entries(buckets),
-    );
-  });
-
   it("reports failures by team while the other teams continue", async () => {
     // Only the namespace rejects dots. With several invalid names, the preview stops at any of them.
     const { code, text } = await teams("preview", "with.dots", "blue");

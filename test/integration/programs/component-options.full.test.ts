@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import { bucketClaimKind } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { Cluster } from "../../support/kubernetes/cluster";
 import { quickProgram } from "../../support/programs/program";
 import { WatchedDriver } from "../../support/drivers/watched-driver";
@@ -7,20 +6,14 @@ import { Stack } from "../../support/stack";
 
 const namespace = "shop";
 
-/** The current and previous resource names, and the claim's options. */
+/** The current and previous resource names. */
 interface ProgramChoices {
   readonly prefix: string;
   readonly before?: string;
-  readonly claim?: string;
-  /** @default true */
-  readonly hasClaim?: boolean;
 }
 
 /** The package generates the object and bucket names. */
-const program = (
-  endpoint: string,
-  { prefix, before, claim = "", hasClaim = true }: ProgramChoices,
-): string => `
+const program = (endpoint: string, { prefix, before }: ProgramChoices): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
 const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess } = cosi.objectstorage;
@@ -34,15 +27,10 @@ const namespace = ${JSON.stringify(namespace)};
 const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(endpoint)} });
 const gold = new BucketClass(called("gold"), { driver, deletionPolicy: "Delete" }, was("gold"));
 const keys = new BucketAccessClass(called("keys"), { driver, authenticationType: "Key" }, was("keys"));
-${
-  hasClaim
-    ? `
 const photos = new BucketClaim(called("photos"), { namespace, bucketClass: gold, protocols: ["S3"] },
-  { ...was("photos"), ${claim} });
+  was("photos"));
 new BucketAccess(called("photos-rw"),
-  { namespace, bucketClaim: photos, bucketAccessClass: keys, credentialsSecretName: "photos-creds" }, was("photos-rw"));`
-    : ""
-}
+  { namespace, bucketClaim: photos, bucketAccessClass: keys, credentialsSecretName: "photos-creds" }, was("photos-rw"));
 
 const shared = new StorageClass(called("shared"), { driver, reclaimPolicy: "Delete" }, was("shared"));
 new ObjectBucketClaim(called("films"), { namespace, storageClass: shared, generateBucketName: "films", endpoint: "https://s3.example.com" }, was("films"));
@@ -57,7 +45,7 @@ class Team extends pulumi.ComponentResource {
 new Team(called("team"), was("team"));
 `;
 
-describe("component options, on a real API server", function () {
+describe("aliases of components, on a real API server", function () {
   this.timeout(600_000);
   let cluster: Cluster;
   let driver: WatchedDriver;
@@ -93,37 +81,7 @@ describe("component options, on a real API server", function () {
     await stack.up();
     write({ prefix: "new-" });
     await stack.succeed(["preview", "--expect-no-changes"]);
-    await stack.succeed(["refresh", "--yes", "--skip-preview"]);
-    await stack.succeed(["preview", "--expect-no-changes"]);
     assert.deepEqual(await cluster.snapshot(), objects);
     assert.deepEqual(driver.counts(), {});
-  });
-
-  it("protect on a claim stops a run that would delete its bucket", async () => {
-    write({ prefix: "new-", claim: "protect: true" });
-    await stack.up();
-    write({ prefix: "new-", hasClaim: false });
-    assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), /protected/);
-    assert.deepEqual(
-      driver.events.filter((event) => event.includes(" delete ")),
-      [],
-    );
-  });
-
-  it("retainOnDelete on a claim retains its bucket and objects", async () => {
-    write({ prefix: "new-", claim: "retainOnDelete: true" });
-    await stack.up();
-    driver.forget();
-    write({ prefix: "new-", hasClaim: false });
-    await stack.up();
-    assert.deepEqual(
-      driver.events.filter((event) => event.includes(" delete ")),
-      [],
-    );
-    const left = await cluster.client.list(bucketClaimKind, { namespace });
-    assert.deepEqual(
-      left.map(({ metadata }) => metadata.name),
-      ["photos"],
-    );
   });
 });

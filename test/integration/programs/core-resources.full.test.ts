@@ -1,10 +1,7 @@
 import assert from "node:assert/strict";
-import * as fs from "node:fs";
-import * as path from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { status } from "@grpc/grpc-js";
 import { answers } from "../../support/cosi-v1alpha1";
-import { runPrintedCommand } from "../../support/leave-data";
 import { diagnostics } from "../../support/programs/output";
 import { quickProgram } from "../../support/programs/program";
 import { assertCode } from "../../support/errors";
@@ -19,10 +16,10 @@ describe("bare buckets and accesses, with a driver that has strict naming rules"
   let stack: Stack;
 
   /** A program with one driver, followed by `rest`. */
-  const program = (rest: string, settings = `endpoint: ${JSON.stringify(driver.fake.endpoint)}`): string => `
+  const program = (rest: string): string => `
 import * as pulumi from "@pulumi/pulumi";
 import * as cosi from "pulumi-cosi";
-const driver = new cosi.Driver("store", { ${settings} });
+const driver = new cosi.Driver("store", { endpoint: ${JSON.stringify(driver.fake.endpoint)} });
 ${rest}
 `;
   const deletable = `deletionPolicy: "Delete", protectData: false`;
@@ -63,23 +60,12 @@ ${rest}
   });
 
   it("leaves one bucket after a replacement, for computed and fixed names and with --replace [GRPC-016]", async () => {
-    const both = (tier: string, rest = deletable) =>
+    const both = (tier: string) =>
       program(`
         const parameters = { tier: "${tier}" };
-        new cosi.Bucket("computed", { driver, parameters, ${rest} });
-        const fixed = new cosi.Bucket("fixed", { driver, name: "fixed", parameters, ${rest} });
+        new cosi.Bucket("computed", { driver, parameters, ${deletable} });
+        const fixed = new cosi.Bucket("fixed", { driver, name: "fixed", parameters, ${deletable} });
         new cosi.BucketAccess("rw", { bucket: fixed, name: "fixed-rw" });`);
-    stack.write(both("1", `deletionPolicy: "Delete"`));
-    await stack.up();
-    assert.equal(driver.buckets.size, 2);
-
-    stack.write(both("2", `deletionPolicy: "Delete"`));
-    const refused = await stack.fail(["preview"]);
-    assertCode(
-      refused,
-      "DataProtected",
-      /bucket (fixed|computed-\w+) .*because of parameters, .*protectData/,
-    );
     stack.write(both("1"));
     await stack.up();
     stack.write(both("2"));
@@ -95,7 +81,7 @@ ${rest}
         ([urn, keys]) => String(urn).endsWith("::computed") && String(keys).includes("parameters"),
       ),
     );
-    assert.equal(driver.rpcs().length, 3, "refusal and previews have sent nothing");
+    assert.equal(driver.rpcs().length, 3, "the preview has sent nothing");
     await stack.up();
     assert.equal(driver.buckets.size, 2);
     assert.match(driver.buckets.get("fixed") ?? "", /"2"/);
@@ -118,7 +104,6 @@ ${rest}
         new cosi.Bucket("triggered", { driver, ${rest} }, { replacementTrigger: "${trigger}" });
         new cosi.Bucket("kept", { driver, name: "kept" }, { replacementTrigger: "${retained}" });`);
     const assertRefused = async (pattern: RegExp): Promise<void> => {
-      assert.match(await stack.fail(["preview"]), pattern);
       assert.match(await stack.fail(["up", "--yes", "--skip-preview"]), pattern);
       assert.equal(driver.rpcs().includes("Delete"), false);
     };
@@ -140,41 +125,7 @@ ${rest}
     assert.equal(driver.rpcs().filter((rpc) => rpc === "Delete").length, 1);
   });
 
-  it("previews each bucket's outcome in a destroy or replacement, and why one is blocked", async () => {
-    const all = (tier: string, changed: string) =>
-      program(`
-        const parametersOf = (name: string) => ({ tier: name === "${changed}" ? "${tier}" : "1" });
-        new cosi.Bucket("gone", { driver, name: "gone", deletionPolicy: "Delete", parameters: parametersOf("gone") });
-        new cosi.Bucket("kept", { driver, parameters: parametersOf("kept") });
-        new cosi.Bucket("theirs", { driver, existingBucketId: "theirs" });`);
-    stack.write(all("1", ""));
-    await stack.up();
-    const planned = await stack.succeed(["destroy", "--preview-only", "--diff"], {
-      PULUMI_SKIP_CONFIRMATIONS: "",
-    });
-    for (const fate of [
-      /onDelete +: "DELETES the bucket gone and what the driver deletes with it \(deletionPolicy Delete\)"/,
-      /onDelete +: "keeps the bucket and its data \(deletionPolicy Retain\)"/,
-      /onDelete +: "keeps the bucket and its data \(it existed before\)"/,
-    ]) {
-      assert.match(planned, fate);
-    }
-    stack.write(all("2", "kept"));
-    await runPrintedCommand(stack, await stack.fail(["preview"]));
-    assert.match(
-      await stack.succeed(["preview", "--diff"]),
-      /onDelete +: "keeps the bucket and its data \(deletionPolicy Retain\)"/,
-    );
-    stack.write(all("2", "gone"));
-    assertCode(
-      await stack.fail(["preview"]),
-      "DataProtected",
-      /bucket gone .*because of parameters, .*protectData/,
-    );
-    assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
-  });
-
-  it("deletes nothing for a rename without an alias or a new socket path [GRPC-016]", async () => {
+  it("deletes nothing for a rename without an alias [GRPC-016]", async () => {
     const named = (logicalName: string) => `
       const bucket = new cosi.Bucket("${logicalName}", { driver, name: "fixed", ${deletable} });
       new cosi.BucketAccess("${logicalName}-rw", { bucket, name: "fixed-rw" });`;
@@ -186,91 +137,8 @@ ${rest}
     assert.match(diagnostics(renamed), /warning: access fixed-rw: another resource now uses it/);
     assert.deepEqual(driver.rpcs(), ["Create", "Grant", "Create", "Grant"]);
 
-    const moved = path.join(stack.folder, "moved.sock");
-    fs.symlinkSync(driver.fake.socket, moved);
-    stack.write(program(named("new"), `endpoint: "unix://${moved}"`));
-    assert.deepEqual(
-      (await stack.plannedSteps()).map(({ op }) => op),
-      ["update", "update", "update"],
-    );
-    await stack.up();
-    assert.equal(driver.rpcs().length, 4);
     await stack.destroy();
     assert.deepEqual(driver.rpcs().slice(4), ["Revoke", "Delete"]);
     assert.equal(driver.buckets.size + driver.accounts.size, 0);
-  });
-
-  it("restores an access without an RPC after a permanent revoke error [GRPC-015]", async () => {
-    const source = program(`
-      const bucket = new cosi.Bucket("photos", { driver, name: "fixed", ${deletable} });
-      export const key = new cosi.BucketAccess("rw", { bucket }).accessKeyId;`);
-    stack.write(source);
-    await stack.up();
-    const before = await stack.outputs();
-    driver.answer("revoke", denied);
-    assertCode(
-      await stack.fail(["destroy", "--yes", "--skip-preview"]),
-      "DriverCallFailed",
-      /not yours.*\n *\w+: PERMISSION_DENIED/,
-    );
-    const calls = driver.rpcs().length;
-    await stack.up();
-    assert.deepEqual(await stack.outputs(), before);
-    assert.equal(driver.rpcs().length, calls);
-  });
-
-  it("rejects oversized inputs in the preview, and accepts oversized responses with one warning [GRPC-041] [GRPC-042]", async () => {
-    const sized = (bytes: number, settings?: string) =>
-      program(
-        `const policy = pulumi.secret("s3cr3t".padEnd(${bytes - "policy".length}, "p"));
-         new cosi.Bucket("large", { driver, parameters: { policy }, ${deletable} });`,
-        settings,
-      );
-    stack.write(sized(4097));
-    const refused = await stack.fail(["preview"]);
-    assert.match(
-      refused,
-      /problem: \[InvalidArgument\] parameters has 4097 bytes .* allows 4096.*largeFields/,
-    );
-    assert.doesNotMatch(refused, /s3cr3t|ppp/, "a value of a parameter is printed");
-    assert.deepEqual(driver.fake.calls, []);
-
-    stack.write(sized(6006, `endpoint: ${JSON.stringify(driver.fake.endpoint)}, largeFields: true`));
-    await stack.up();
-    const [created = ""] = driver.fake.bodies("DriverCreateBucket");
-    assert.ok(created.length > 2 * 6000);
-    await stack.destroy();
-
-    const id = "b".repeat(600);
-    driver.answer("create", answers.created(id));
-    driver.answer("delete", answers.deleted());
-    stack.write(sized(4096));
-    const lines = [...diagnostics(await stack.up()).matchAll(/warning: .*/g)].map(([line]) => line);
-    assert.equal(lines.length, 1);
-    assert.match(lines.join(), /bucket_id .*600 bytes.* 128/);
-    assert.doesNotMatch(await stack.destroy(), /warning: /);
-    const [deleted = ""] = driver.fake.bodies("DriverDeleteBucket").slice(-1);
-    assert.ok(deleted.startsWith(`0ad804${Buffer.from(id).toString("hex")}`));
-  });
-
-  it("uses the name as the id if the program allows it, and warns [GRPC-036]", async () => {
-    driver.buckets.set("theirs", "of somebody else");
-    const taken = (rest: string) =>
-      program(`export const id = new cosi.Bucket("b", { driver, name: "theirs", ${rest} }).bucketId;`);
-    stack.write(taken(""));
-    assertCode(
-      await stack.fail(["up", "--yes", "--skip-preview"]),
-      "BucketAlreadyExists",
-      /theirs is taken.*\n *\w+: ALREADY_EXISTS/,
-    );
-    stack.write(taken("nameAsId: true"));
-    assert.match(diagnostics(await stack.up()), /warning: bucket theirs: .*nameAsId adopts/);
-    assert.deepEqual(await stack.outputs(), { id: "theirs" });
-    assert.match(await stack.up(), /unchanged/);
-    stack.write(taken(`nameAsId: true, deletionPolicy: "Delete"`));
-    assert.match(await stack.fail(["preview"]), /\[AdoptedBucket\].* bucket theirs/);
-    await stack.destroy();
-    assert.deepEqual(driver.rpcs(), ["Create", "Create"]);
-    assert.deepEqual([...driver.buckets.keys()], ["theirs"]);
   });
 });

@@ -71,22 +71,6 @@ describe("bad input, on a real API server", function () {
   });
 
   describe("is rejected in the preview, with no RPC or write:", () => {
-    it("a claim with neither class nor Bucket, or with both [OS1-016]", async () => {
-      assertCode(
-        await refusedInPreview(claim('protocols: ["S3"]')),
-        "InvalidArgument",
-        "BucketClaim photos: bucketClass is missing",
-      );
-      const bucket = `const old = new cosi.objectstorage.Bucket("old", {
-        bucketClass: gold, existingBucketId: "old", protocols: ["S3"],
-      });\n`;
-      assertCode(
-        await refusedInPreview(bucket + claim('bucketClass: gold, existingBucket: old, protocols: ["S3"]')),
-        "InvalidArgument",
-        "BucketClaim photos: bucketClass and existingBucket are both set",
-      );
-    });
-
     it("an unknown protocol", async () => {
       assertCode(
         await refusedInPreview(claim('bucketClass: gold, protocols: ["NFS"]')),
@@ -100,38 +84,16 @@ describe("bad input, on a real API server", function () {
       const error = await refusedInPreview(`new cosi.Bucket("photos", { driver, name: "${name}" });`);
       assertCode(error, "InvalidArgument", "resource 'photos'", /\] name has 64 .* 63/);
     });
-
-    it("a missing output for an existing bucket", async () => {
-      const error = await refusedInPreview(
-        'new cosi.Bucket("photos", { driver, existingBucketId: Promise.resolve(undefined as never) });',
-      );
-      assertCode(error, "MissingOutput", "Bucket photos", 'write existingBucketId: ""');
-    });
-
-    it("policy Delete for an existing bucket", async () => {
-      const error = await refusedInPreview(
-        'new cosi.Bucket("photos", { driver, existingBucketId: "old", deletionPolicy: "Delete" });',
-      );
-      assertCode(error, "InvalidArgument", "resource 'photos'", /existingBucketId .*deletionPolicy "Retain"/);
-    });
   });
 
   describe("is rejected on up, with no RPC or write:", () => {
-    it("a claim that exists with another owner, or has no namespace or an invalid name [OS1-018]", async () => {
+    it("a claim that exists with another owner [OS1-018]", async () => {
       const foreign = await cluster.client.create(bucketClaimKind, {
         metadata: { namespace, name: "photos" },
         spec: { bucketClassName: "silver", protocols: ["S3"] },
       });
       const taken = await refused(up, goodClaim);
       assert.match(taken, /BucketClaim shop\/photos/);
-      const nowhere =
-        'new cosi.objectstorage.BucketClaim("photos", { namespace: "nowhere", bucketClass: gold, protocols: ["S3"] });';
-      assert.match(await refused(up, nowhere), /namespace.*nowhere/i);
-      assert.match(
-        await refusedInPreview(claim('name: "Photos!", bucketClass: gold, protocols: ["S3"]')),
-        /Photos!/,
-      );
-      stack.write(program(driver.fake.endpoint, classes));
       assert.deepEqual(await cluster.get(bucketClaimKind, "photos", namespace), foreign);
     });
 

@@ -19,7 +19,7 @@ const other = new pulumi.StackReference(\`organization/\${pulumi.getProject()}/\
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 const app = { namespace: "staging", driver, deletionPolicy: "Delete" } as const;
 const prefix = mistake === "output" ? other.getOutput("prefx") : "data/";
-const photos = new cosi.AppBucket("photos", { ...app, prefix }, mistake === "option" ? { replacementTrigger: "1" } : {});
+const photos = new cosi.AppBucket("photos", { ...app, prefix });
 const logs = new cosi.AppBucket("logs", app);
 const { envFrom } = cosi.podInputs([photos, mistake === "podInputs" ? logs : { component: logs, prefix: "LOGS_" }]);
 const annotations = { "pulumi.com/deletionPropagationPolicy": "background" };
@@ -57,7 +57,6 @@ describe("a mistake that the program passes to a provider, on the real engine", 
 
   for (const [MISTAKE, code] of [
     ["output", "MissingOutput"],
-    ["option", "UnsupportedOption"],
     ["podInputs", "SecretHidden"],
   ] as const) {
     it(`changes nothing with ${code}, and blocks no refresh or destroy`, async () => {

@@ -23,13 +23,50 @@ async function variablesOrSkip(context: Mocha.Context, language: Language) {
   return skipIfUnavailable(context, language, languageVariables(language));
 }
 
-for (const language of ["python", "go"] as const) {
+/** The examples use only the root package. Python loads the others on first use. */
+const everyClass = Object.keys(schema.resources).map((token) =>
+  token.replace(":index:", ":").replaceAll(":", "."),
+);
+
+function describePythonSdk(stack: () => Stack): void {
+  it("has an SDK that is valid in every module", async () => {
+    await assert.doesNotReject(
+      runIn(stack(), "python", ["-c", `import pulumi_cosi as cosi; ${everyClass.join("; ")}`]),
+    );
+  });
+
+  it("has an SDK that builds without a deprecation warning of setuptools", async () => {
+    // pip hides the warnings of a build that succeeds.
+    const build =
+      "import os, sys; os.chdir('sdks/cosi'); sys.stderr = sys.stdout; from setuptools import build_meta; build_meta.build_wheel('dist')";
+    const printed = await runIn(stack(), "python", ["-c", build]);
+
+    assert.match(printed, /adding 'pulumi_cosi\/__init__\.py'/);
+    assert.doesNotMatch(printed, /DeprecationWarning/);
+  });
+}
+
+function describeGoSdk(stack: () => Stack): void {
+  it("has an SDK that is valid in every module", async () => {
+    // The pattern `/...` would also load the modules of other platforms, which the set-up does not download.
+    const packages = new Set(
+      everyClass.map((name) => ["example.com/pulumi-cosi/sdk/go", ...name.split(".").slice(0, -1)].join("/")),
+    );
+
+    await assert.doesNotReject(runIn(stack(), "go", ["build", ...packages]));
+  });
+}
+
+for (const [language, describeSdk] of [
+  ["python", describePythonSdk],
+  ["go", describeGoSdk],
+] as const) {
   describe("with a generated SDK:", () => {
     before(async function () {
       await variablesOrSkip(this, language);
     });
 
-    describeExample(language);
+    describeExample(language, describeSdk);
   });
 }
 
@@ -74,53 +111,6 @@ describe("the Python program of the manual", function () {
       assert.equal(await new StoreAdmin(store).get(variable("BUCKET_NAME"), "cat"), "meow");
     } finally {
       await Promise.all([store.stop(), cluster.stop(), stack.remove()]);
-    }
-  });
-});
-
-describe("a generated SDK", function () {
-  this.timeout(300_000);
-  /** The examples use only the root package. Python loads the others on first use. */
-  const everyClass = Object.keys(schema.resources).map((token) =>
-    token.replace(":index:", ":").replaceAll(":", "."),
-  );
-  // The pattern `/...` would also load the modules of other platforms, which the set-up does not download.
-  const goPackages = new Set(
-    everyClass.map((name) => ["example.com/pulumi-cosi/sdk/go", ...name.split(".").slice(0, -1)].join("/")),
-  );
-  const checks = [
-    ["python", ["-c", `import pulumi_cosi as cosi; ${everyClass.join("; ")}`]],
-    ["go", ["build", ...goPackages]],
-  ] as const;
-
-  for (const [language, args] of checks) {
-    it(`is valid ${language} in every module`, async function () {
-      const stack = await Stack.create(
-        { example: `other-languages/${language}` },
-        await variablesOrSkip(this, language),
-      );
-      try {
-        await addSdk(stack, language);
-        await assert.doesNotReject(runIn(stack, language, args));
-      } finally {
-        await stack.remove();
-      }
-    });
-  }
-
-  it("builds in Python without a deprecation warning of setuptools", async function () {
-    const variables = await variablesOrSkip(this, "python");
-    const stack = await Stack.create({ example: "other-languages/python" }, variables);
-    try {
-      await addSdk(stack, "python");
-      // pip hides the warnings of a build that succeeds.
-      const build =
-        "import os, sys; os.chdir('sdks/cosi'); sys.stderr = sys.stdout; from setuptools import build_meta; build_meta.build_wheel('dist')";
-      const printed = await runIn(stack, "python", ["-c", build]);
-      assert.match(printed, /adding 'pulumi_cosi\/__init__\.py'/);
-      assert.doesNotMatch(printed, /DeprecationWarning/);
-    } finally {
-      await stack.remove();
     }
   });
 });

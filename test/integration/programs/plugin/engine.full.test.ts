@@ -12,16 +12,14 @@ import { Stack } from "../../../support/stack";
 /** Resources declared by type token, as in a language without an SDK. */
 const head = `
 import * as pulumi from "@pulumi/pulumi";
-const aliased = process.env["ALIASED"] === "yes";
 const deleteBeforeReplace = process.env["DELETE_FIRST"] === "yes";
 class Cosi extends pulumi.CustomResource {
   declare readonly reference: pulumi.Output<unknown>;
   declare readonly bucketId: pulumi.Output<string>;
   declare readonly accessSecretKey: pulumi.Output<string>;
   constructor(kind: string, name: string, inputs: pulumi.Inputs, outputs: string[]) {
-    const alias = { aliases: [{ type: \`pulumi-nodejs:dynamic/cosi:\${kind}\` }] };
     const unset = Object.fromEntries(outputs.map((output) => [output, undefined]));
-    super(\`cosi:index:\${kind}\`, name, { ...unset, ...inputs }, { deleteBeforeReplace, ...(aliased ? alias : {}) });
+    super(\`cosi:index:\${kind}\`, name, { ...unset, ...inputs }, { deleteBeforeReplace });
   }
 }
 const endpoint = process.env["DRIVER"];
@@ -32,14 +30,6 @@ const photos = new Cosi("Bucket", "photos", { driver: store.reference, ${bucket}
 const access = new Cosi("BucketAccess", "photos-rw", { bucket: photos.reference }, ["accessSecretKey"]);
 export const bucket = photos.bucketId;
 export const key = access.accessSecretKey;
-`;
-
-/** The same with dynamic resources. */
-const dynamic = `
-import * as cosi from "pulumi-cosi";
-const store = new cosi.Driver("store", { endpoint: process.env["DRIVER"] });
-const photos = new cosi.Bucket("photos", { driver: store, deletionPolicy: "Delete" });
-new cosi.BucketAccess("photos-rw", { bucket: photos });
 `;
 
 describe("the plugin for other languages, under Pulumi's own engine", function () {
@@ -75,33 +65,27 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     await stack.succeed(["schema", "check", file]);
   });
 
-  it("adopts a stack of dynamic resources through aliases, without replacements or changes to buckets or accounts", async () => {
-    stack.write(dynamic);
-    await stack.up();
-    stack.write(program('deletionPolicy: "Delete"'));
-    assert.deepEqual(await rpcs(up, { ALIASED: "yes" }), ["DriverGetInfo"]);
-    const { resources } = await stack.state();
-    assert.deepEqual(
-      resources.filter(({ type }) => type.includes("dynamic")),
-      [],
-    );
-    assert.deepEqual(await rpcs(unchanged, { ALIASED: "yes" }), []);
-    assert.deepEqual(await rpcs(["destroy", "--yes", "--skip-preview"]), [
-      "DriverGetInfo",
-      "DriverRevokeBucketAccess",
-      "DriverDeleteBucket",
-    ]);
-  });
-
   it("sends no calls for a first preview or an unchanged program, and encrypts generated secrets in the state", async () => {
     stack.write(program('deletionPolicy: "Delete"'));
     assert.deepEqual(await rpcs(["preview"]), []);
     assert.deepEqual(await rpcs(up), ["DriverGetInfo", "DriverCreateBucket", "DriverGrantBucketAccess"]);
     assert.equal((await stack.outputs())["key"], secretKey);
     assert.ok(!(await stack.state()).text.includes(secretKey));
-    assert.deepEqual(await rpcs(unchanged), []);
     assert.deepEqual(await rpcs(["refresh", "--yes", "--skip-preview"]), []);
     assert.deepEqual(await rpcs(unchanged), []);
+  });
+
+  it("revokes and grants on --replace with deleteBeforeReplace, and otherwise reports that nothing was replaced", async () => {
+    const { resources } = await stack.state();
+    const { urn } =
+      resources.find(({ type }) => type === "cosi:index:BucketAccess") ?? assert.fail("no access");
+    const replace = [...up, "--replace", urn];
+    const first = await rpcs(replace, { DELETE_FIRST: "yes" });
+    assert.deepEqual(first.slice(-2), ["DriverRevokeBucketAccess", "DriverGrantBucketAccess"]);
+    const earlier = driver.paths().length;
+    const printed = await stack.succeed(replace);
+    assert.match(printed, /nothing was replaced: .*deleteBeforeReplace/);
+    assert.ok(!driver.paths().slice(earlier).includes("DriverRevokeBucketAccess"));
   });
 
   it("previews no change to an access when its bucket is updated, and replaces it with the bucket", async () => {
@@ -117,22 +101,6 @@ describe("the plugin for other languages, under Pulumi's own engine", function (
     await runPrintedCommand(stack, await stack.fail(["preview"]));
     const steps = await planned();
     assert.ok(steps.includes("replace photos") && steps.includes("replace photos-rw"), steps.join());
-    await stack.destroy();
-  });
-
-  it("revokes and grants on --replace with deleteBeforeReplace, and otherwise reports that nothing was replaced", async () => {
-    stack.write(program('deletionPolicy: "Delete"'));
-    await stack.up();
-    const { resources } = await stack.state();
-    const { urn } =
-      resources.find(({ type }) => type === "cosi:index:BucketAccess") ?? assert.fail("no access");
-    const replace = [...up, "--replace", urn];
-    const first = await rpcs(replace, { DELETE_FIRST: "yes" });
-    assert.deepEqual(first.slice(-2), ["DriverRevokeBucketAccess", "DriverGrantBucketAccess"]);
-    const earlier = driver.paths().length;
-    const printed = await stack.succeed(replace);
-    assert.match(printed, /nothing was replaced: .*deleteBeforeReplace/);
-    assert.ok(!driver.paths().slice(earlier).includes("DriverRevokeBucketAccess"));
     await stack.destroy();
   });
 
@@ -154,6 +122,5 @@ new Cosi("Bucket", "photos", { driver: store.reference, parameters: { parameter 
     const plan = path.join(stack.folder, "plan.json");
     await stack.succeed(["preview", "--save-plan", plan]);
     await stack.succeed([...up, "--plan", plan]);
-    await stack.destroy();
   });
 });

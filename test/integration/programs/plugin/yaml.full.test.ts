@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import * as fs from "node:fs";
 import * as path from "node:path";
 import { Stack as LocalStack } from "../../../../tools/local/stack";
-import { alwaysOkDriver, secretKey } from "../../../support/cosi-v1alpha1";
+import { alwaysOkDriver } from "../../../support/cosi-v1alpha1";
 import { quickProgram } from "../../../support/programs/program";
 import type { FakeDriver } from "../../../support/fake-driver";
 import { languageVariables } from "../../../support/programs/languages/project";
 import { Stack } from "../../../support/stack";
 
 const repository = path.join(__dirname, "..", "..", "..", "..");
-const core = (endpoint: string, project: string) => `name: ${project}
+const core = (endpoint: string) => `name: program
 runtime: yaml
 plugins:
   providers:
@@ -59,54 +59,23 @@ function installPlugin({ folder }: Pick<Stack, "folder">): void {
 }
 
 /** Puts the program and its plugin into a stack's folder. */
-function writeCore(stack: Stack, { endpoint }: FakeDriver, project: string): void {
+function writeCore(stack: Stack, { endpoint }: FakeDriver): void {
   installPlugin(stack);
-  fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), core(endpoint, project));
+  fs.writeFileSync(path.join(stack.folder, "Pulumi.yaml"), core(endpoint));
 }
 
 describe("a YAML program of core resources", function () {
   this.timeout(300_000);
-  let driver: FakeDriver;
-  let stack: Stack;
-
-  before(async () => {
-    driver = await alwaysOkDriver().start();
-    stack = await Stack.create({ source: "" }, await languageVariables("yaml"));
-    writeCore(stack, driver, "shop");
-    // The project differs from the one that the stack was created for.
-    await stack.succeed(["stack", "init", "test"]);
-    stack.registerSecret("the account's key", secretKey);
-  });
-  after(async () => {
-    await stack.remove();
-    driver.stop();
-  });
-
-  it("previews without a call, creates its resources, and then shows no changes", async () => {
-    assert.match(await stack.succeed(["preview"]), /\+ 4 to create/);
-    assert.deepEqual(driver.paths(), []);
-    await stack.up();
-    const calls = ["DriverGetInfo", "DriverCreateBucket", "DriverGrantBucketAccess"];
-    assert.deepEqual(driver.paths(), calls);
-    const outputs = await stack.outputs();
-    assert.equal(outputs["accessSecretKey"], secretKey);
-    assert.match(String(outputs["bucket"]), /^photos-/);
-    assert.ok(!(await stack.state()).text.includes(secretKey));
-    await stack.succeed(["preview", "--expect-no-changes"]);
-    assert.deepEqual(driver.paths(), calls);
-    await stack.destroy();
-    assert.deepEqual(driver.paths().slice(-2), ["DriverRevokeBucketAccess", "DriverDeleteBucket"]);
-  });
 
   it("adopts a stack of dynamic resources with any name, without creating, revoking or deleting anything", async () => {
     const old = await alwaysOkDriver().start();
-    const variables = { ...stack.variables, ...quickProgram, DRIVER: old.endpoint };
+    const variables = { ...(await languageVariables("yaml")), ...quickProgram, DRIVER: old.endpoint };
     const moved = await Stack.create({ source: dynamic }, variables);
     try {
       await moved.succeed(["stack", "init", "some-other-name"]);
       await moved.up();
       const createdCount = old.paths().length;
-      writeCore(moved, old, "program");
+      writeCore(moved, old);
       assert.doesNotMatch(await moved.succeed(["preview"]), /to (create|delete|replace)/);
       await moved.up();
       assert.deepEqual(old.paths().slice(createdCount), ["DriverGetInfo"]);

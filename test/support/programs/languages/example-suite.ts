@@ -11,8 +11,12 @@ import { addSdk, languageVariables, type Language } from "./project";
 
 const bucket = "shop-photos";
 
-/** Runs the application in examples/other-languages through its lifecycle, on a real store and API server. */
-export function describeExample(language: Language): void {
+/**
+ * Runs the application in examples/other-languages through its lifecycle, on a real store and API server.
+ *
+ * @param describeSdk Declares further tests, which get the project with its generated SDK.
+ */
+export function describeExample(language: Language, describeSdk?: (stack: () => Stack) => void): void {
   describe(`the example in ${language}`, function () {
     this.timeout(300_000);
     let store: Store;
@@ -105,5 +109,7 @@ export function describeExample(language: Language): void {
       assert.equal((await accounts()).length, before.length - 3);
       assert.deepEqual(await cluster.client.list(secretKind, { namespace: "default" }), []);
     });
+
+    describeSdk?.(() => stack);
   });
 }
