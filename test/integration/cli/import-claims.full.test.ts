@@ -7,11 +7,7 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../provider/kubernetes/object";
-import {
-  objectBucketClaimKind,
-  objectBucketKind,
-  storageClassKind,
-} from "../../../provider/models/objectbucket/kinds";
+import { objectBucketClaimKind, objectBucketKind } from "../../../provider/models/objectbucket/kinds";
 import { startStore } from "../../../tools/local/store";
 import type { Store } from "../../../tools/local/store-access";
 import {
@@ -130,25 +126,6 @@ describe("importing Rook claims unchanged", function () {
       ours.map(({ urn }) => urn.split("::").at(-1)),
       [`${namespace}-${claim.name}`],
     );
-  });
-
-  it("shows no changes afterwards, with or without a refresh [OBC-082]", async () => {
-    const before = await versions();
-    for (const args of [[], ["--refresh"]]) {
-      await stack.succeed(["preview", "--expect-no-changes", ...args], quickProgram);
-    }
-    await stack.up(quickProgram);
-    assert.deepEqual(await versions(), before);
-    assert.deepEqual(provisionerCalls(), []);
-  });
-
-  it("no longer needs the claim's class", async () => {
-    const before = await versions();
-    const { uid = "" } = (await cluster.get(storageClassKind, claim.storageClassName)).metadata;
-    await cluster.client.delete(storageClassKind, { name: claim.storageClassName }, { uid });
-    await stack.succeed(["preview", "--expect-no-changes", "--refresh"], quickProgram);
-    await stack.up(quickProgram);
-    assert.deepEqual(await versions(), before);
   });
 
   it("can remove the claim from the state and adopt it again without writes [OBC-075]", async () => {

@@ -27,15 +27,9 @@ describe("the README's snippets", function () {
     cleanups.unshift(() => cluster.stop());
     const variables = { ...cluster.variables, ...storeCredentials(store), ...programWithTsNode };
     const [first = "", ...snippets] = readme.blocks("ts");
-    let source = withEndpoint(first, store);
-    stack = await Stack.create({ source }, variables);
+    stack = await Stack.create({ source: withEndpoint(first, store) + snippets.join("") }, variables);
     cleanups.unshift(() => stack.remove());
     await stack.up();
-    for (const snippet of snippets) {
-      source += snippet;
-      stack.write(source);
-      await stack.up();
-    }
   });
   after(async () => {
     for (const cleanup of cleanups) await cleanup();

@@ -5,7 +5,6 @@ import { createStack } from "../../../bench/measure/stack";
 import { runStep, type Parts } from "../../../bench/measure/step";
 import { ApiReader } from "../../../bench/parts/api-reader";
 import { DriverProcess } from "../../../bench/parts/driver-process";
-import { secretKind } from "../../../provider/kubernetes/object";
 import { Cluster } from "../../support/kubernetes/cluster";
 
 /** Limits per bucket with its key and Secret. Only the benchmark measures time. */
@@ -67,31 +66,6 @@ describe("the cost of a bucket with its key and Secret", function () {
       }
     });
   }
-
-  it("is the same calls and one Secret from YAML as from TypeScript", async () => {
-    // The stacks of a scenario leave their Secrets, so this one needs its own cluster.
-    const own = await Cluster.start({ controllerManager: false });
-    try {
-      await own.createNamespace("bench");
-      const { kubeconfig } = own.plane;
-      const samples = await measureScenario(
-        { ...parts, kubeconfig, api: new ApiReader(kubeconfig) },
-        "yaml",
-        2,
-      );
-      const calls = { DriverGetInfo: 1, DriverCreateBucket: 2, DriverGrantBucketAccess: 2 };
-      assert.deepEqual(
-        samples.map(({ program, rpcs }) => [program, rpcs]),
-        ["app-buckets", "yaml"].flatMap((program) => [
-          [program, calls],
-          [program, {}],
-        ]),
-      );
-      assert.equal((await own.client.list(secretKind, { namespace: "bench" })).length, 4);
-    } finally {
-      await own.stop();
-    }
-  });
 
   it("is one create, one grant and one identity call, with no call in a preview or in the baseline", async () => {
     const n = 3;

@@ -74,13 +74,16 @@ describe("npm run demo", function () {
     assert.ok(text.split("\n").length <= 60, text);
   });
 
-  it("adds a Deployment and a claim if the plugin is available, and cleans up", async () => {
-    const { code, text } = await runDemo(npmScript);
+  it("adds a Deployment and a claim if the plugin is available, on the store that --store names", async function () {
+    await (await startStoreOrSkip(this, "garage")).stop();
+
+    const { code, text } = await runDemo([...npmScript, "--store", "garage"]);
     assert.equal(code, 0, text);
     assert.match(
       text,
       /bucketclaims\n\s+NAME\s+CLASS\s+BUCKET\s+READY\s+AGE\n\s+photos\s+gold\s+bucket-\S+\s+true/,
     );
+    assert.match(text, /✓ S3 store: Garage \d/);
     assert.match(text, /✓ writes an object/);
     assert.equal(text.match(/✓ reads it: "hello"/g)?.length, 2);
     assert.match(text, /Deployment web updated\n.*BucketAccess photos deleted original/);
@@ -90,17 +93,6 @@ describe("npm run demo", function () {
     assert.match(text, /✓ COSI objects in the cluster: none/);
     assert.match(text, /✓ new buckets in the store: none/);
     assertAdoptionAndStatus(text);
-    assert.match(text, /✓ users in the store: none/);
-  });
-
-  it("runs on the store that --store names, and prints Pulumi's output with --verbose", async function () {
-    await (await startStoreOrSkip(this, "garage")).stop();
-    const { code, text } = await runDemo([...npmScript, "--store", "garage", "--verbose"]);
-    assert.equal(code, 0, text);
-    assert.match(text, /✓ S3 store: Garage \d/);
-    assert.match(text, /^Updating \(test\):$/m);
-    assertAdoptionAndStatus(text);
-    assert.match(text, /✓ reads it: "hello"/);
     assert.match(text, /✓ users in the store: none/);
   });
 
@@ -119,14 +111,15 @@ describe("npm run demo", function () {
     assert.match(text, /Unknown store "mino"\. Use one of: .*minio, garage, ceph/);
   });
 
-  it("keeps running with --keep, prints how to explore, and stops everything on Ctrl-C", async () => {
+  it("prints Pulumi's output with --verbose, keeps running with --keep, and stops everything on Ctrl-C", async () => {
     let interrupted = false;
-    const { code, text } = await runDemo([...npmScript, "--keep"], {}, (sofar, interrupt) => {
+    const { code, text } = await runDemo([...withoutSetup, "--keep", "--verbose"], {}, (sofar, interrupt) => {
       if (interrupted || !/^aws --endpoint-url /m.test(sofar)) return;
       interrupted = true;
       interrupt();
     });
     assert.equal(code, 130, text);
+    assert.match(text, /^Updating \(test\):$/m);
     const server = /^aws --endpoint-url (\S+) s3 ls$/m.exec(text)?.[1];
     assert.ok(server !== undefined);
     await assert.rejects(directFetch(server), "the store has ended");

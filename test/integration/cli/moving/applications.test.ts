@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { startPostgres } from "../../../../tools/local/postgres";
 import { garageCall } from "../../../../tools/local/stores/garage";
-import { formats } from "../../../support/apps/moving/formats";
 import { startFakePod } from "../../../support/kubernetes/fake-pods";
 import { moveApplications, MovingTeam, reasonFor } from "../../../support/apps/moving/moving-team";
 
@@ -11,7 +10,7 @@ for (const backend of ["minio", "garage"] as const) {
     const team = MovingTeam.use(backend);
 
     it("moves in or lists an application of each format, and disables only the keys that it has replaced", async () => {
-      await moveApplications(team(), Object.keys(formats).length);
+      await moveApplications(team());
     });
 
     if (backend !== "garage") return;

@@ -88,12 +88,10 @@ export class MovingTeam {
     return decoded(secretFormat, found as KubernetesObject);
   }
 
-  /** Creates applications that take the twelve formats in turn. */
-  async createApplications(count: number): Promise<Application[]> {
-    const all = Object.entries<Format>(formats);
+  /** Creates an application in each of the twelve formats. */
+  async createApplications(): Promise<Application[]> {
     const applications: Application[] = [];
-    for (let index = 0; index < count; index++) {
-      const [product, format] = all[index % all.length] ?? assert.fail();
+    for (const [index, [product, format]] of Object.entries<Format>(formats).entries()) {
       const name = `app${index + 1}-${product}`;
       const key = await this.store.user(name);
       const annotations = format.isOfHelm ? { "meta.helm.sh/release-name": name } : {};
@@ -212,8 +210,8 @@ export function reasonFor(out: string, holder: string): string {
 }
 
 /** Moves applications of the twelve formats in, and disables their old keys, by following what the commands print. */
-export async function moveApplications(team: MovingTeam, count: number): Promise<void> {
-  const applications = await team.createApplications(count);
+export async function moveApplications(team: MovingTeam): Promise<void> {
+  const applications = await team.createApplications();
   const { listed = [], moved = [] } = Object.groupBy(applications, ({ format }) =>
     format.listed ? "listed" : "moved",
   );
