@@ -1,7 +1,5 @@
-/** The two module systems of a TypeScript program. */
-export const moduleSystems = ["commonjs", "module"] as const;
 /** The `type` field of package.json. */
-export type ModuleSystem = (typeof moduleSystems)[number];
+export type ModuleSystem = "commonjs" | "module";
 
 /** The package's entry points, each with one exported class. */
 export const entries = {
