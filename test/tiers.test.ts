@@ -21,7 +21,7 @@ describe("the test tiers", () => {
   });
 
   it("leave a file named .soak to the soak run, with the tools of test:full", () => {
-    const file = "test/integration/recovery/kills/cosi-2020-07.soak.test.ts";
+    const file = "test/integration/models/cosi-2020-07/many.soak.test.ts";
     assert.deepEqual(
       [soakFiles().includes(file), testFiles("test:full").includes(file), tierOf(file)],
       [true, false, "test:full"],

@@ -6,7 +6,7 @@ import { subjects } from "../../support/recovery/kills/subjects";
 
 describe("the matrices of the soak run", () => {
   const kills = (model: string) => `test/integration/recovery/kills/${model}.full.test.ts`;
-  const frozen = "test/integration/recovery/kills/cosi-2020-07.soak.test.ts";
+  const frozen = "test/integration/models/cosi-2020-07/many.soak.test.ts";
   const faults = "test/integration/kubernetes/faults/api-faults.full.test.ts";
   const ofGate = "test/integration/deletion/live-policy.test.ts";
 

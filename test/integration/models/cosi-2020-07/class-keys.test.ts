@@ -5,20 +5,20 @@ import {
   secretNamespaceParameter,
 } from "../../../../provider/models/cosi-2020-07/provisioner-secrets";
 import { newNamespace } from "../../../support/kubernetes/shared-cluster";
-import { World202007 } from "../../../support/models/cosi-2020-07/world";
+import { Fixture202007 } from "../../../support/models/cosi-2020-07/fixture";
 import { Fixture } from "../../drivers/s3/fixture";
 
 describe("a class that supplies the store's keys (proposal of 2020-07-08)", function () {
   this.timeout(180_000);
-  let world: World202007;
+  let model: Fixture202007;
   let fixture: Fixture;
 
   before(async () => {
-    [world, fixture] = await Promise.all([World202007.start(), Fixture.start()]);
+    [model, fixture] = await Promise.all([Fixture202007.start(), Fixture.start()]);
   });
 
   after(async () => {
-    await world.stop();
+    await model.stop();
     await fixture.stop();
   });
 
@@ -28,12 +28,12 @@ describe("a class that supplies the store's keys (proposal of 2020-07-08)", func
       AWS_ACCESS_KEY_ID: "AKNOBODY",
       AWS_SECRET_ACCESS_KEY: "nobody",
     });
-    const namespace = await newNamespace(world.cluster);
-    await world.cluster.client.create(secretKind, {
+    const namespace = await newNamespace(model.cluster);
+    await model.cluster.client.create(secretKind, {
       metadata: { namespace, name: "admin" },
       stringData: { AccessKeyId: fixture.store.accessKeyId, SecretKey: fixture.store.secretAccessKey },
     });
-    const { stack } = await world.stackOn({
+    const { stack } = await model.stackOn({
       endpoint: `unix://${socket}`,
       parameters: { [secretNameParameter]: "admin", [secretNamespaceParameter]: namespace },
     });

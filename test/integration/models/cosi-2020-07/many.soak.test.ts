@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
-import { specOf } from "../../../support/models/cosi-2020-07/steps";
-import { kinds } from "../../../support/models/cosi-2020-07/crds";
+import { kinds, specOf } from "../../../support/models/cosi-2020-07/crds";
 
 const requests = 20;
 

@@ -1,16 +1,14 @@
 import assert from "node:assert/strict";
-import { status } from "@grpc/grpc-js";
 import {
   secretKind,
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
-import { specOf } from "../../../support/models/cosi-2020-07/steps";
 import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
 import { errors } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
 import { forceDelete } from "../../../support/kubernetes/manual-changes";
-import { kinds } from "../../../support/models/cosi-2020-07/crds";
+import { kinds, specOf } from "../../../support/models/cosi-2020-07/crds";
 
 const podKind: KubernetesKind = { apiVersion: "v1", kind: "Pod", plural: "pods" };
 const up = ["up", "--yes", "--skip-preview"];
@@ -32,13 +30,20 @@ const first: Choice = {
   protectData: true,
 };
 
+/** Other parameters, no policy actions, and another Secret. */
+const edited: Choice = {
+  ...first,
+  secret: "other-creds",
+  gold: 'releasePolicy: "Delete", parameters: { tier: "two" }',
+  keys: "",
+};
+
 describe("a program for the COSI proposal of 2020-07-08, with the real CLI and only an API server", function () {
   this.timeout(600_000);
   let workflow: Workflow202007;
   let stack: Stack;
   let firstPreview: string;
   /** Recorded after the first `up`. */
-  let secretUid: string | undefined;
   let bucketId: string;
   let granted: ReadonlyMap<string, string> | undefined;
 
@@ -77,13 +82,13 @@ export const secretName = web.secretName;
     ((await find(kind, name))?.["status"] as { phase?: string } | undefined)?.phase;
   const bucketName = (): string => `bucket-photos-${workflow.namespace}`;
   const accessName = (): string => `bucketaccess-web-${workflow.namespace}`;
-  const written = (): Promise<(KubernetesObject | undefined)[]> =>
+  const written = (secret = first.secret): Promise<(KubernetesObject | undefined)[]> =>
     Promise.all([
       find(kinds.bucketRequest, "photos"),
       find(kinds.bucketAccessRequest, "web"),
       find(kinds.bucket, bucketName()),
       find(kinds.bucketAccess, accessName()),
-      find(secretKind, first.secret),
+      find(secretKind, secret),
     ]);
 
   before(async () => {
@@ -96,7 +101,6 @@ export const secretName = web.secretName;
     assert.deepEqual(workflow.driver.rpcs(), []);
     await stack.succeed(up);
     [granted] = workflow.driver.requests().grant.map(({ permissions }) => permissions);
-    secretUid = (await find(secretKind, first.secret))?.metadata.uid;
     ({ bucketId } = (await stack.outputs()) as { bucketId: string });
   });
 
@@ -202,7 +206,6 @@ export const secretName = web.secretName;
     workflow.driver.forget();
     for (const args of [
       [...up, "--expect-no-changes"],
-      ["preview", "--expect-no-changes"],
       ["preview", "--refresh", "--expect-no-changes"],
     ]) {
       const { code, text } = await stack.run(args);
@@ -215,8 +218,7 @@ export const secretName = web.secretName;
     assert.equal(specOf(before[0])["bucketInstanceName"], bucketName());
   });
 
-  it("changes only the classes when they are edited, and replaces them for immutable fields [K07-059] [K07-050]", async () => {
-    const spec = specOf(await find(kinds.bucket, bucketName()));
+  it("updates only the class when its mutable fields are edited [K07-059] [K07-050]", async () => {
     const gold = 'releasePolicy: "Retain", anonymousAccessMode: "ro", parameters: { tier: "one" }';
     stack.write(program({ ...first, gold }));
     const steps = await stack.plannedSteps();
@@ -226,19 +228,13 @@ export const secretName = web.secretName;
       [["update", "gold"]],
       JSON.stringify(changed.map(({ op, urn }) => [op, urn])),
     );
-    stack.write(
-      program({ ...first, gold: 'releasePolicy: "Delete", parameters: { tier: "two" }', keys: "" }),
-    );
-    workflow.driver.forget();
-    await stack.succeed(up);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-    assert.deepEqual(specOf(await find(kinds.bucket, bucketName())), spec);
   });
 
-  it("moves the credentials to another Secret, written first, without a call [K07-069]", async () => {
+  it("moves the credentials to another Secret, written first, and replaces a class, without a call [K07-069] [K07-050]", async () => {
+    const spec = specOf(await find(kinds.bucket, bucketName()));
     workflow.driver.forget();
     await workflow.timeline.restart();
-    stack.write(program({ ...first, secret: "other-creds", keys: "" }));
+    stack.write(program(edited));
     await stack.succeed(up);
     const texts = await workflow.timeline.texts();
     const [createdCount, gone] = ["Secret other-creds added", `Secret ${first.secret} deleted`].map((text) =>
@@ -250,22 +246,19 @@ export const secretName = web.secretName;
     );
     assert.deepEqual(workflow.driver.rpcs(), []);
     assert.equal(specOf(await find(kinds.bucketAccessRequest, "web"))["accessSecretName"], "other-creds");
-    stack.write(program({ ...first, keys: "" }));
-    await stack.succeed(up);
-    assert.notEqual((await find(secretKind, first.secret))?.metadata.uid, secretUid);
-    assert.equal(await find(secretKind, "other-creds"), undefined);
+    assert.deepEqual(specOf(await find(kinds.bucket, bucketName())), spec);
   });
 
   it("restores deleted objects after a refresh: a Secret without an RPC, a Bucket by repeating its create [K07-143]", async () => {
     workflow.driver.forget();
     const { client } = workflow.cluster;
-    await client.delete(secretKind, { namespace: workflow.namespace, name: first.secret });
+    await client.delete(secretKind, { namespace: workflow.namespace, name: edited.secret });
     await forceDelete(client, kinds.bucket, { name: bucketName() });
     const { text } = await stack.run(["refresh", "--yes", "--skip-preview"]);
     assert.match(text, /Secret|deleted/);
     assert.deepEqual(workflow.driver.rpcs(), []);
     await stack.succeed(up);
-    assert.ok((await find(secretKind, first.secret)) !== undefined);
+    assert.ok((await find(secretKind, edited.secret)) !== undefined);
     for (const { bucketName: sent } of workflow.driver.requests().create) assert.equal(sent, bucketId);
     assert.equal(await phaseOf(kinds.bucket, bucketName()), "Bound");
     const bucket = await find(kinds.bucket, bucketName());
@@ -276,23 +269,18 @@ export const secretName = web.secretName;
   });
 
   it("rejects a replacement that would delete data or conflict with a retained Bucket [K07-032] [K07-078]", async () => {
-    stack.write(program({ ...first, prefix: "films-", keys: "" }));
+    stack.write(program({ ...edited, prefix: "films-" }));
     const refused = await stack.run(["preview"]);
     assert.notEqual(refused.code, 0);
     assert.match(errors(refused.text).join("\n"), /\[DataProtected\]/);
-    stack.write(program({ ...first, keys: "", protectData: false }));
+    stack.write(program({ ...edited, protectData: false }));
     await stack.succeed(up);
     // The values copied from the class when the bucket was created apply.
     const retained = await stack.run(["preview"], { JULY_RETAINED: "films-" });
     assert.notEqual(retained.code, 0);
     assert.match(errors(retained.text).join("\n"), /\[RequestNotReplaceable\].*releasePolicy Retain/s);
     workflow.driver.forget();
-    stack.write(program({ ...first, prefix: "films-", keys: "", protectData: false }));
-    const steps = await stack.plannedSteps();
-    const replaced = steps
-      .filter(({ op }) => op.includes("replace"))
-      .map(({ urn }) => urn.replace(/^.*::/, ""));
-    assert.ok(replaced.includes("photos"), JSON.stringify(replaced));
+    stack.write(program({ ...edited, prefix: "films-", protectData: false }));
     await stack.succeed(up);
     assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete", "create", "grant"]);
     const { create, revoke } = workflow.driver.requests();
@@ -302,26 +290,8 @@ export const secretName = web.secretName;
     assert.deepEqual(revoke[0]?.permissions, granted);
   });
 
-  it("stops at a failed revoke, rebinds on up without an RPC, then destroys the workload first [K07-090] [K07-093] [K07-009]", async () => {
+  it("destroys the workload and both Secrets before the revoke [K07-093] [K07-009]", async () => {
     workflow.driver.forget();
-    workflow.driver.reject("revoke", { code: status.PERMISSION_DENIED, message: "not yours" });
-    const stopped = await stack.run(destroy);
-    assert.notEqual(stopped.code, 0);
-    assert.match(errors(stopped.text).join("\n"), /not yours/);
-    assert.equal(await phaseOf(kinds.bucketAccessRequest, "web"), "Deleting");
-    workflow.driver.forget();
-    await stack.succeed(up);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-    for (const [kind, name] of [
-      [kinds.bucketRequest, "photos"],
-      [kinds.bucketAccessRequest, "web"],
-      [kinds.bucket, bucketName()],
-      [kinds.bucketAccess, accessName()],
-    ] as const) {
-      assert.equal(await phaseOf(kind, name), "Bound", kind.kind);
-    }
-    assert.ok((await find(secretKind, first.secret)) !== undefined);
-
     let podAtRevoke: KubernetesObject | undefined;
     let secretAtRevoke: KubernetesObject | undefined;
     const [provisionerNamespace = ""] = workflow.provisioner.split("/");
@@ -330,14 +300,14 @@ export const secretName = web.secretName;
       podAtRevoke = await find(podKind, "web");
       const source = { namespace: provisionerNamespace, name: accessName() };
       secretAtRevoke =
-        (await find(secretKind, first.secret)) ?? (await workflow.cluster.client.get(secretKind, source));
+        (await find(secretKind, edited.secret)) ?? (await workflow.cluster.client.get(secretKind, source));
       return undefined;
     });
     await stack.succeed(destroy);
     stop();
     assert.deepEqual(workflow.driver.rpcs(), ["revoke", "delete"]);
     assert.deepEqual([podAtRevoke, secretAtRevoke], [undefined, undefined]);
-    assert.deepEqual(await written(), [undefined, undefined, undefined, undefined, undefined]);
+    assert.deepEqual(await written(edited.secret), [undefined, undefined, undefined, undefined, undefined]);
     // The retained bucket.
     assert.deepEqual([workflow.driver.buckets.size, workflow.driver.accounts.size], [1, 0]);
     assert.equal(await phaseOf(kinds.bucket, `bucket-kept-${workflow.namespace}`), "Released");

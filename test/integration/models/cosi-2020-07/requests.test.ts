@@ -1,540 +1,345 @@
 import assert from "node:assert/strict";
-import {
-  namespaceKind,
-  secretKind,
-  serviceAccountKind,
-  type KubernetesKind,
-  type KubernetesObject,
-} from "../../../../provider/kubernetes/object";
+import type { KubernetesClient } from "../../../../provider/kubernetes/client";
+import { namespaceKind, secretKind, serviceAccountKind } from "../../../../provider/kubernetes/object";
 import { ownerAnnotation, stackIdAnnotation } from "../../../../provider/kubernetes/ownership";
 import { accessRequestAnnotation } from "../../../../provider/models/cosi-2020-07/kinds";
-import { accessNameOf } from "../../../../provider/models/cosi-2020-07/names";
-import {
-  createResource,
-  lifecycles,
-  Steps202007,
-  specOf,
-  type AccessOptions,
-  type RequestOptions,
-  type RequestSteps,
-} from "../../../support/models/cosi-2020-07/steps";
-import { Workflow202007 } from "../../../support/models/cosi-2020-07/workflow";
-import { errorWith } from "../../../support/errors";
-import { Lifecycle, printed, type Properties } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
+import { assertCode } from "../../../support/errors";
 import { kinds } from "../../../support/models/cosi-2020-07/crds";
-import { owner } from "../../../support/models/objectstorage/objects";
-import { nameGuardProvider as nameGuard } from "../../../support/providers";
+import { Fixture202007 } from "../../../support/models/cosi-2020-07/fixture";
+import type { StoringController } from "../../../support/models/cosi-2020-07/storing-controller";
+import type { Parts, Tenant } from "../../../support/models/cosi-2020-07/tenant";
 
 describe("request validation (COSI proposal of 2020-07-08)", function () {
   this.timeout(120_000);
-  let workflow: Workflow202007;
-  let steps: Steps202007;
-  let count = 0;
+  let fixture: Fixture202007;
+  let driver: StoringController;
+  let client: KubernetesClient;
+  let provisioner: string;
+  let tenant: Tenant;
+  let namespace: string;
+  /** A program that binds to the Bucket of `createAdminBucket`. */
+  let brownfield: Parts;
 
   before(async () => {
-    workflow = await Workflow202007.start();
-    steps = new Steps202007(workflow);
+    fixture = await Fixture202007.start();
+    ({ driver, provisioner } = fixture);
+    ({ client } = fixture.cluster);
   });
-
-  beforeEach(() => {
-    count += 1;
-    beginRun();
-    workflow.driver.forget();
+  beforeEach(async () => {
+    fixture.reset();
+    tenant = await fixture.tenant();
+    ({ namespace } = tenant);
+    brownfield = { request: { bucketInstanceName: tenant.bucketName } };
   });
+  after(() => fixture.stop());
 
-  after(async () => {
-    await closeConnections();
-    await workflow.stop();
-  });
+  const createClass = (name: string, fields: object = {}, kind = kinds.bucketClass) =>
+    client.create(kind, { metadata: { name }, provisioner, protocol: "s3", ...fields });
 
-  const find = (kind: KubernetesKind, name: string): Promise<KubernetesObject | undefined> =>
-    workflow.cluster.client.get(
-      kind,
-      kind === kinds.bucketRequest || kind === kinds.bucketAccessRequest || kind === secretKind
-        ? { name, namespace: workflow.namespace }
-        : { name },
+  /** Asserts that `up` rejects the request and sets its phase, without a finalizer, an RPC or a write to the Bucket. */
+  async function assertRejected(reason: RegExp, phase: string, by = tenant): Promise<void> {
+    const before = await by.get("bucket");
+    driver.forget();
+    assert.match(await by.failUp(), reason);
+    assert.deepEqual(
+      [await by.phase("bucketRequest"), await by.finalizers("bucketRequest")],
+      [phase, undefined],
     );
-  const statusOf = async (kind: KubernetesKind, name: string): Promise<Properties> =>
-    ((await find(kind, name))?.["status"] ?? {}) as Properties;
-
-  /** Creates a Bucket manually, as an admin would. */
-  async function adminBucket(name: string, changes: Properties = {}): Promise<void> {
-    const uid = await workflow.uidOfNamespace(workflow.namespace);
-    await workflow.cluster.client.create(kinds.bucket, {
-      metadata: { name },
-      spec: {
-        provisioner: workflow.provisioner,
-        permittedNamespaces: [{ name: workflow.namespace, uid }],
-        protocol: { protocolSignature: "s3", s3: { bucketName: `${name}-backend`, region: "eu-2" } },
-        ...changes,
-      },
-    });
+    assert.deepEqual([await by.get("bucket"), driver.rpcs()], [before, []]);
   }
 
-  async function bucketClass(name: string, changes: Properties = {}): Promise<string> {
-    await workflow.cluster.client.create(kinds.bucketClass, {
-      metadata: { name },
-      provisioner: workflow.provisioner,
-      protocol: "s3",
-      ...changes,
-    });
-    return name;
+  /** Asserts that `up` rejects the access request, without a finalizer, a grant or a write to the BucketAccess. */
+  async function assertAccessRejected(reason: RegExp, by = tenant): Promise<void> {
+    const before = await by.get("bucketAccess");
+    assert.match(await by.failUp(), reason);
+    assert.equal(await by.phase("bucketAccessRequest"), "Failed");
+    assert.equal(await by.finalizers("bucketAccessRequest"), undefined);
+    assert.deepEqual([await by.get("bucketAccess"), driver.requests().grant], [before, []]);
   }
 
-  /** Asserts that a request is rejected, with its phase set, its finalizer removed and no RPC sent. */
-  async function refused(options: RequestOptions, reason: RegExp, phase: string): Promise<void> {
-    const name = `request-${count}`;
-    const { inputs } = await steps.request(name, options);
-    await assert.rejects(lifecycles.request.create(inputs), reason);
-    const object = await find(kinds.bucketRequest, name);
-    assert.equal(((object?.["status"] ?? {}) as Properties)["phase"], phase);
-    assert.equal(object?.metadata.finalizers, undefined);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-    assert.equal(await find(kinds.bucket, `bucket-${name}-${workflow.namespace}`), undefined);
-  }
-
-  const lookedUp = (inputs: Properties): RequestOptions => ({
-    inputs: { bucketClass: undefined, ...inputs },
-  });
-
-  it("rejects a missing class [K07-025]", async () => {
-    const named = lookedUp({ bucketClassName: "nowhere" });
-    await refused(named, /\[ClassNotFound\].* BucketClass "nowhere"/, "ErrBucketClassNotFound");
-  });
-
-  it("rejects a request without a class if only another protocol has a default", async () => {
-    await bucketClass(`azure-${count}`, { protocol: "azureBlob", isDefaultBucketClass: true });
-    await refused(lookedUp({}), /\[ClassNotFound\].* default .*"s3"/, "ErrBucketClassNotFound");
-  });
-
-  it("uses the default class whoever created it, rejects multiple defaults, and keeps its choice [K07-026] [K07-027]", async () => {
-    const first = await bucketClass(`default-${count}`, {
-      isDefaultBucketClass: true,
-      releasePolicy: "Delete",
-    });
-    await bucketClass(`other-${count}`);
-    const created = await steps.bindRequest(`default-${count}`, lookedUp({}));
-    assert.equal(specOf(await find(kinds.bucket, created.bucketName))["bucketClassName"], first);
-    assert.equal(specOf(await find(kinds.bucketRequest, created.request.name))["bucketClassName"], undefined);
-
-    await bucketClass(`second-${count}`, { isDefaultBucketClass: true });
-    const { changes, replaces } = await lifecycles.request.diff(
-      created.binding.outputs,
-      created.binding.inputs,
-    );
-    assert.deepEqual([changes, replaces], [false, []]);
-    await refused(
-      lookedUp({}),
-      new RegExp(`DefaultClassConflict.*: default-${count}, second-${count}`),
-      "ErrBucketClassNotFound",
-    );
-    await steps.destroyRequest(created);
-    for (const name of [first, `second-${count}`])
-      await workflow.cluster.client.delete(kinds.bucketClass, { name });
-  });
-
-  it("rejects a class for another protocol until the class is corrected [K07-028]", async () => {
-    const name = await bucketClass(`gcs-${count}`, { protocol: "gcs" });
-    const { request, inputs } = await steps.request(`fits-${count}`, lookedUp({ bucketClassName: name }));
-    await assert.rejects(
-      lifecycles.request.create(inputs),
-      /\[IncompatibleClass\].* "s3".* BucketClass .* "gcs"/,
-    );
-    assert.equal(
-      (await statusOf(kinds.bucketRequest, request.name))["phase"],
-      "ErrBucketClassDoesNotSupportProtocol",
-    );
-    await workflow.cluster.client.patch(kinds.bucketClass, { name }, { protocol: "s3" });
-    const binding = await createResource(lifecycles.request, inputs);
-    assert.deepEqual(await statusOf(kinds.bucketRequest, request.name), { phase: "Creating" });
-    await steps.destroyRequest({ request, binding, bucketName: binding.id });
-  });
-
-  it("matches azureBlob between request and class, ignoring case [K07-021]", async () => {
-    const name = await bucketClass(`blob-${count}`, { protocol: "azureblob" });
-    const created = await steps.create(
-      `blob-${count}`,
-      lookedUp({ bucketClassName: name, protocol: "azureBlob" }),
-    );
-    assert.deepEqual(specOf(await find(kinds.bucket, created.bucketName))["protocol"], {
+  it("rejects a class that is missing, or for another protocol or driver, until it is corrected [K07-021] [K07-025] [K07-028]", async () => {
+    const name = `blobs-${namespace}`;
+    tenant.write({ request: { protocol: "azureBlob", bucketClassName: name }, access: null });
+    await assertRejected(/\[ClassNotFound\].* BucketClass "blobs-/, "ErrBucketClassNotFound");
+    await createClass(name, { protocol: "gcs", provisioner: "far/away" });
+    await assertRejected(/\[IncompatibleClass\].* provisioner "far\/away"/, "ErrBucketClassNotFound");
+    await client.patch(kinds.bucketClass, { name }, { provisioner });
+    const mismatch = /\[IncompatibleClass\].* "azureBlob".* BucketClass .* "gcs"/;
+    await assertRejected(mismatch, "ErrBucketClassDoesNotSupportProtocol");
+    // The protocol's case is ignored.
+    await client.patch(kinds.bucketClass, { name }, { protocol: "azureblob" });
+    await tenant.up();
+    assert.deepEqual(await tenant.status("bucketRequest"), { phase: "Creating" });
+    assert.deepEqual((await tenant.spec("bucket"))["protocol"], {
       protocolSignature: "azureBlob",
-      azureBlob: { containerName: created.request.uid },
+      azureBlob: { containerName: (await tenant.get("bucketRequest"))?.metadata.uid },
     });
-    await steps.destroyRequest(created);
+  });
+
+  it("uses the only default class of its protocol, whoever created it, and keeps its choice [K07-026] [K07-027]", async () => {
+    const [azure, first, second] = [`azure-${namespace}`, `first-${namespace}`, `second-${namespace}`];
+    const parts = { bucketClass: null, access: null };
+    tenant.write(parts);
+    try {
+      await createClass(azure, { protocol: "azureBlob", isDefaultBucketClass: true });
+      await createClass(`other-${namespace}`);
+      await assertRejected(/\[ClassNotFound\].* default .*"s3"/, "ErrBucketClassNotFound");
+      await createClass(first, { isDefaultBucketClass: true });
+      await tenant.up();
+      await createClass(second, { isDefaultBucketClass: true });
+      await tenant.up();
+      assert.deepEqual(driver.rpcs(), ["create"]);
+      assert.equal((await tenant.spec("bucket"))["bucketClassName"], first);
+      assert.equal((await tenant.spec("bucketRequest"))["bucketClassName"], undefined);
+      const late = await fixture.tenant();
+      late.write(parts);
+      await assertRejected(
+        new RegExp(`DefaultClassConflict.*: ${first}, ${second}`),
+        "ErrBucketClassNotFound",
+        late,
+      );
+    } finally {
+      for (const name of [azure, first, second]) await client.delete(kinds.bucketClass, { name });
+    }
   });
 
   it("rejects the name of a request applied outside a program, and leaves that request unchanged [K07-002]", async () => {
-    const reference = { namespace: workflow.namespace, name: `applied-${count}` };
-    await workflow.cluster.client.create(kinds.bucketRequest, {
-      metadata: reference,
-      spec: { protocol: "s3" },
-    });
-    const before = await find(kinds.bucketRequest, reference.name);
-    const guard = { kind: kinds.bucketRequest, ...reference, owner, resource: "applied" };
-    const { target } = workflow.cluster;
-    await assert.rejects(
-      new Lifecycle(nameGuard).create({ ...guard, kubernetes: target }),
-      errorWith(
-        "ForeignObject",
-        /BucketRequest \S+\/applied-\d+ /,
-        "not created by pulumi-cosi",
-        "another name",
-      ),
+    const metadata = { namespace, name: "photos" };
+    await client.create(kinds.bucketRequest, { metadata, spec: { protocol: "s3" } });
+    const before = await tenant.get("bucketRequest");
+    const error = await tenant.failUp({ access: null });
+    assertCode(
+      error,
+      "ForeignObject",
+      `BucketRequest ${namespace}/photos `,
+      "not created by pulumi-cosi",
+      "another name",
     );
-    await steps.destroyRequest(await steps.create(`beside-${count}`));
-    assert.deepEqual(await find(kinds.bucketRequest, reference.name), before);
-    assert.equal(await find(kinds.bucket, `bucket-applied-${count}-${workflow.namespace}`), undefined);
+    await tenant.up({ request: { name: "beside" }, access: null });
+    assert.deepEqual([await tenant.get("bucketRequest"), await tenant.get("bucket")], [before, undefined]);
   });
 
-  it("rejects a class whose provisioner has no registered driver", async () => {
-    const name = await bucketClass(`far-${count}`, { provisioner: "far/away" });
-    const reason = /\[IncompatibleClass\].* provisioner "far\/away"/;
-    await refused(lookedUp({ bucketClassName: name }), reason, "ErrBucketClassNotFound");
-  });
-
-  it("rejects a missing Bucket and does not create it [K07-031]", async () => {
-    const named = { bucketInstanceName: "nowhere" };
-    await refused(named, /\[ObjectMissing\].* Bucket "nowhere"/, "ErrBucketNotFound");
-    assert.equal(await find(kinds.bucket, "nowhere"), undefined);
-  });
-
-  it("rejects a Bucket that is being deleted or has another protocol [K07-086] [K07-106]", async () => {
-    const name = `going-${count}`;
-    await adminBucket(name);
+  it("rejects a Bucket that is missing, has another protocol or is being deleted [K07-031] [K07-086] [K07-106]", async () => {
+    tenant.write({ ...brownfield, access: null });
+    await assertRejected(/\[ObjectMissing\].* Bucket "bucket-photos-/, "ErrBucketNotFound");
+    await fixture.createAdminBucket(tenant, {
+      protocol: { protocolSignature: "gcs", gcs: { bucketName: "x" } },
+    });
+    await assertRejected(/\[IncompatibleClass\].* "s3".* Bucket .* "gcs"/, "ErrBucketDoesNotSupportProtocol");
     for (const phase of ["Deleting", "Deleted"]) {
-      await workflow.cluster.client.patchStatus(kinds.bucket, { name }, { phase });
-      await refused(
-        { bucketInstanceName: name },
+      await client.patchStatus(kinds.bucket, { name: tenant.bucketName }, { phase });
+      await assertRejected(
         new RegExp(`\\[ObjectTerminating\\].* phase ${phase}`),
         "ErrBucketDeletionInProgress",
       );
-      count += 100;
     }
-    await adminBucket(`gcs-${count}`, { protocol: { protocolSignature: "gcs", gcs: { bucketName: "x" } } });
-    const other = { bucketInstanceName: `gcs-${count}` };
-    await refused(other, /\[IncompatibleClass\].* "s3".* Bucket .* "gcs"/, "ErrBucketDoesNotSupportProtocol");
-    count += 100;
-    await adminBucket(`held-${count}`);
-    const reference = { name: `held-${count}` };
-    await workflow.cluster.client.patch(kinds.bucket, reference, {
-      metadata: { finalizers: ["example.com/held"] },
-    });
-    await workflow.cluster.client.delete(kinds.bucket, reference);
-    await refused(
-      { bucketInstanceName: reference.name },
-      /\[ObjectTerminating\].* being deleted/,
-      "ErrBucketDeletionInProgress",
-    );
-    await workflow.cluster.client.patch(kinds.bucket, reference, { metadata: { finalizers: [] } });
+    await client.patchStatus(kinds.bucket, { name: tenant.bucketName }, { phase: "Released" });
+    await tenant.patch("bucket", { metadata: { finalizers: ["example.com/held"] } });
+    await tenant.delete("bucket");
+    await assertRejected(/\[ObjectTerminating\].* being deleted/, "ErrBucketDeletionInProgress");
+    await tenant.patch("bucket", { metadata: { finalizers: [] } });
   });
 
   it("rejects a namespace that the Bucket does not permit, by name or UID [K07-045]", async () => {
-    const uid = await workflow.uidOfNamespace(workflow.namespace);
-    const cases = [
-      [],
-      [{ name: workflow.namespace, uid: "of-before" }],
-      [{ name: workflow.namespace }],
-      [{ name: "elsewhere", uid: "x" }],
-      [{ name: "elsewhere", uid }],
-    ];
-    for (const permittedNamespaces of cases) {
-      count += 100;
-      const name = `closed-${count}`;
-      await adminBucket(name, { permittedNamespaces });
-      const before = await find(kinds.bucket, name);
-      await refused(
-        { bucketInstanceName: name },
-        /\[NamespaceNotPermitted\].*permittedNamespaces/,
-        "ErrNamespaceNotPermitted",
-      );
-      assert.deepEqual(await find(kinds.bucket, name), before);
+    const { uid } = await fixture.permitted(namespace);
+    tenant.write({ ...brownfield, access: null });
+    await fixture.createAdminBucket(tenant);
+    const entries = [{ name: namespace, uid: "of-before" }, { name: namespace }, { name: "elsewhere", uid }];
+    for (const permittedNamespaces of [[], entries]) {
+      await tenant.patch("bucket", { spec: { permittedNamespaces } });
+      await assertRejected(/\[NamespaceNotPermitted\].*permittedNamespaces/, "ErrNamespaceNotPermitted");
     }
   });
 
   it("rejects a class that permits a missing namespace, whose UID is unknown [K07-045]", async () => {
-    const additionalPermittedNamespaces = [{ name: "default" }, { name: `gone-${workflow.namespace}` }];
-    await refused(
-      { bucketClass: { additionalPermittedNamespaces } },
-      /\[ObjectMissing\] Namespace gone-.*additionalPermittedNamespaces/,
-      "ErrNamespaceNotPermitted",
-    );
+    const additionalPermittedNamespaces = [{ name: "default" }, { name: `gone-${namespace}` }];
+    tenant.write({ bucketClass: { additionalPermittedNamespaces }, access: null });
+    const reason = /\[ObjectMissing\] Namespace gone-.*additionalPermittedNamespaces/;
+    await assertRejected(reason, "ErrNamespaceNotPermitted");
   });
 
-  it("rejects a name collision with another request's Bucket, and leaves that Bucket unchanged [K07-035]", async () => {
-    const { namespace, cluster } = workflow;
-    // `a-7` in `shop` and `a` in `7-shop` produce the same name.
-    const first = await steps.create(`a-${count}`);
-    const before = await find(kinds.bucket, first.bucketName);
-    await cluster.client.create(namespaceKind, { metadata: { name: `${count}-${namespace}` } });
-    workflow.driver.forget();
-    const clash = new Steps202007(workflow, `${count}-${namespace}`);
-    const reason = /\[ForeignObject\].* created for .*bucketInstanceName/;
-    await assert.rejects(clash.create("a"), reason);
-    assert.deepEqual(await find(kinds.bucket, first.bucketName), before);
-    assert.deepEqual(workflow.driver.rpcs(), []);
+  it("gives a request that derives the same Bucket name neither the Bucket nor access to it [K07-035]", async () => {
+    await tenant.up({ access: null });
+    const before = await tenant.get("bucket");
+    // `photos` in `test-7` and `photos-test` in `7` produce the same name.
+    const name = namespace.replace("test-", "");
+    await client.create(namespaceKind, { metadata: { name } });
+    const clash = await fixture.tenant(name);
+    const error = await clash.failUp({ request: { name: "photos-test" }, access: null });
+    assertCode(error, "ForeignObject", /created for .*bucketInstanceName/);
+    clash.write({ request: null, access: { bucketInstance: tenant.bucketName } });
+    await assertAccessRejected(/\[ObjectConflict\].* no BucketRequest/, clash);
+    assert.deepEqual([await tenant.get("bucket"), driver.rpcs()], [before, ["create"]]);
     // After a kill, a request resumes with its own Bucket.
-    const again = await createResource(lifecycles.request, first.binding.inputs);
-    assert.equal(again.id, first.bucketName);
-    await steps.destroyRequest(first);
+    for (const label of ["bucket", "request"]) tenant.stack.forget(label);
+    await tenant.up();
+    assert.equal((await tenant.get("bucket"))?.metadata.uid, before?.metadata.uid);
   });
 
   it("binds to an admin's Bucket by name, changes only its binding, label, finalizer and phase, and never deletes it [K07-085] [K07-004] [K07-022] [K07-036] [K07-098]", async () => {
-    const name = `archive-${count}`;
-    await adminBucket(name, { releasePolicy: "Delete" });
-    const before = specOf(await find(kinds.bucket, name));
-    let joined: RequestSteps | undefined;
-    const lines = await printed(async () => {
-      joined = await steps.create(`joined-${count}`, { bucketInstanceName: name, bucketPrefix: "ignored-" });
+    await fixture.createAdminBucket(tenant, { releasePolicy: "Delete" });
+    const before = await tenant.spec("bucket");
+    const warnings = await tenant.up({ request: { ...brownfield.request, bucketPrefix: "ignored-" } });
+    assert.match(warnings, /releasePolicy "Delete".*treated as "Retain"/);
+    assert.deepEqual(await tenant.spec("bucket"), {
+      ...before,
+      bindings: [`${tenant.accessName}:${namespace}/photos`],
     });
-    assert.match(lines.join("\n"), /releasePolicy "Delete".*treated as "Retain"/);
-    assert.ok(joined !== undefined);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-    const access = await steps.grant(`joined-${count}`, joined);
-    const bound = await find(kinds.bucket, name);
-    const entry = `${accessNameOf(access.request)}:${workflow.namespace}/joined-${count}`;
-    assert.deepEqual(specOf(bound), { ...before, bindings: [entry] });
-    assert.deepEqual(bound?.metadata.finalizers, ["cosi.io/finalizer"]);
-    const { grant } = workflow.driver.requests();
-    assert.equal(grant[0]?.bucketName, `${name}-backend`);
-    assert.deepEqual(grant[0].providerContext, {
-      context: { $case: "s3Context", value: { location: "eu-2" } },
-    });
-    await steps.destroyAccess(access);
-    await steps.destroyRequest(joined);
-    const left = await find(kinds.bucket, name);
-    assert.ok(left);
-    assert.deepEqual((left["status"] as Properties)["phase"], "Released");
-    assert.equal(left.metadata.finalizers, undefined);
-    assert.deepEqual(workflow.driver.rpcs(), ["grant", "revoke"]);
+    assert.deepEqual(await tenant.finalizers("bucket"), ["cosi.io/finalizer"]);
+    const [grant] = driver.requests().grant;
+    assert.equal(grant?.bucketName, "legacy");
+    assert.deepEqual(grant.providerContext, { context: { $case: "s3Context", value: { location: "eu-2" } } });
+    await tenant.destroy();
+    assert.deepEqual(
+      [await tenant.phase("bucket"), await tenant.finalizers("bucket")],
+      ["Released", undefined],
+    );
+    assert.deepEqual(driver.rpcs(), ["grant", "revoke"]);
   });
 
-  describe("an existing request without its ownership annotations", () => {
-    const strip = (kind: KubernetesKind, name: string, marks: Record<string, string | null>) =>
-      workflow.cluster.client.patch(
-        kind,
-        { namespace: workflow.namespace, name },
-        { metadata: { annotations: marks } },
-      );
-    const none = { [ownerAnnotation]: null, [stackIdAnnotation]: null };
-    const another = { [ownerAnnotation]: "organization/shop/other" };
-
-    it("is identified by its recorded UID, unless another stack has annotated it", async () => {
-      const name = `stripped-${count}`;
-      const created = await steps.create(name);
-      const access = await steps.bindAccess(`${name}-rw`, created);
-      for (const [kind, of, lifecycle, { outputs, inputs }] of [
-        [kinds.bucketRequest, name, lifecycles.request, created.binding],
-        [kinds.bucketAccessRequest, `${name}-rw`, lifecycles.accessRequest, access.binding],
-      ] as const) {
-        await strip(kind, of, none);
-        await lifecycle.update(outputs, inputs);
-        await strip(kind, of, another);
-        await assert.rejects(
-          lifecycle.update(outputs, inputs),
-          errorWith("ForeignObject", "stack organization/shop/other"),
-        );
-      }
+  for (const key of ["bucketRequest", "bucketAccessRequest"] as const) {
+    it(`identifies a ${kinds[key].kind} without ownership annotations by its UID, unless another stack has annotated it`, async () => {
+      await tenant.up(key === "bucketRequest" ? { access: null } : {});
+      // A missing finalizer makes the next `up` update the binding.
+      const strip = async (annotations: object) => {
+        await tenant.patch(key, { metadata: { annotations, finalizers: null } });
+        return (await tenant.stack.up({ refresh: true })).message;
+      };
+      assert.equal(await strip({ [ownerAnnotation]: null, [stackIdAnnotation]: null }), "");
+      assert.deepEqual(await tenant.finalizers(key), ["cosi.io/finalizer"]);
+      const other = { [ownerAnnotation]: "organization/shop/other", [stackIdAnnotation]: null };
+      assertCode(await strip(other), "ForeignObject", "stack organization/shop/other");
     });
+  }
+
+  it("identifies a BucketAccess without its request annotation by its UID, to repair or delete it", async () => {
+    await tenant.up({});
+    const annotations = async () => (await tenant.get("bucketAccess"))?.metadata.annotations;
+    const strip = () =>
+      tenant.patch("bucketAccess", { metadata: { annotations: { [accessRequestAnnotation]: null } } });
+    const before = await annotations();
+    await strip();
+    await tenant.stack.refresh();
+    const drift = [`BucketAccess's annotation ${accessRequestAnnotation} is missing`];
+    assert.deepEqual(tenant.stack.outputs("accessRequest")["drift"], drift);
+    await tenant.up();
+    assert.deepEqual(await annotations(), before);
+    await strip();
+    await tenant.destroy();
+    assert.equal(await tenant.get("bucketAccess"), undefined);
   });
 
-  describe("a BucketAccess without its request annotation", () => {
-    const unmark = (name: string) =>
-      workflow.cluster.client.patch(
-        kinds.bucketAccess,
-        { name },
-        { metadata: { annotations: { [accessRequestAnnotation]: null } } },
-      );
+  describe("an access request", () => {
+    beforeEach(() => fixture.createAdminBucket(tenant));
 
-    it("is identified by its UID: refresh reports the drift, up repairs it, and delete works regardless", async () => {
-      const created = await steps.create(`unmarked-${count}`);
-      const access = await steps.bindAccess(`unmarked-${count}-rw`, created);
-      const name = accessNameOf(access.request);
-      const before = await find(kinds.bucketAccess, name);
-      await unmark(name);
-      const seen = await lifecycles.accessRequest.read(access.binding.outputs);
-      assert.deepEqual(seen.outputs["drift"], [
-        `BucketAccess's annotation ${accessRequestAnnotation} is missing`,
-      ]);
-      await lifecycles.accessRequest.update(seen.outputs, access.binding.inputs);
-      const after = await find(kinds.bucketAccess, name);
-      assert.deepEqual(after?.metadata.annotations, before?.metadata.annotations);
-      await unmark(name);
-      await lifecycles.accessRequest.delete(access.binding.outputs);
-      assert.equal(await find(kinds.bucketAccess, name), undefined);
-    });
-  });
-
-  describe("access requests", () => {
-    let created: RequestSteps;
-
-    before(async () => {
-      beginRun();
-      created = await steps.create("shared");
-    });
-
-    after(async () => {
-      await steps.destroyRequest(created);
-    });
-
-    async function accessRefused(options: AccessOptions, reason: RegExp): Promise<void> {
-      const name = `access-${count}`;
-      await assert.rejects(steps.bindAccess(name, created, options), reason);
-      assert.equal((await statusOf(kinds.bucketAccessRequest, name))["phase"], "Failed");
-      assert.equal((await find(kinds.bucketAccessRequest, name))?.metadata.finalizers, undefined);
-      assert.equal(await find(kinds.bucketAccess, `bucketaccess-${name}-${workflow.namespace}`), undefined);
-      assert.deepEqual(workflow.driver.rpcs(), []);
-    }
-
-    it("rejects a class whose protocol or provisioner differs from the Bucket's [K07-067]", async () => {
-      await accessRefused(
-        { accessClass: { protocol: "gcs" } },
-        /\[IncompatibleClass\].* protocol gcs.* Bucket .* has .* and s3/,
-      );
-      count += 100;
-      await accessRefused(
-        { accessClass: { provisioner: "far/away" } },
-        /\[IncompatibleClass\].* provisioner far\/away and/,
-      );
-    });
-
-    it("rejects a missing class [K07-066]", async () => {
-      const inputs = { accessClass: undefined, accessClassName: "nowhere" };
-      await accessRefused({ inputs }, /\[ClassNotFound\].* BucketAccessClass "nowhere"/);
+    it("rejects a class that is missing, or whose protocol or provisioner differs from the Bucket's [K07-066] [K07-067]", async () => {
+      const name = `named-${namespace}`;
+      tenant.write({ ...brownfield, access: { bucketAccessClassName: name } });
+      await assertAccessRejected(/\[ClassNotFound\].* BucketAccessClass "named-/);
+      await createClass(name, { protocol: "gcs" }, kinds.bucketAccessClass);
+      await assertAccessRejected(/\[IncompatibleClass\].* protocol gcs.* Bucket .* has .* and s3/);
+      await client.patch(kinds.bucketAccessClass, { name }, { protocol: "s3", provisioner: "far/away" });
+      await assertAccessRejected(/\[IncompatibleClass\].* provisioner far\/away and/);
     });
 
     it("infers the Bucket's only BucketRequest, and fails if there are none or several [K07-065]", async () => {
-      const name = `sole-${count}`;
-      await adminBucket(name);
-      const inputs = { bucketRequest: undefined };
-      const bucket = { ...created, bucketName: name };
-      await assert.rejects(
-        steps.bindAccess(`none-${count}`, bucket, { inputs }),
-        /\[ObjectConflict\].* no BucketRequest/,
-      );
-      const one = await steps.create(`one-${count}`, { bucketInstanceName: name });
-      const found = await steps.bindAccess(`one-${count}`, bucket, { inputs });
-      assert.deepEqual(found.binding.outputs["bucketRequest"], {
-        namespace: workflow.namespace,
-        name: `one-${count}`,
-      });
-      const two = await steps.create(`two-${count}`, { bucketInstanceName: name });
-      const several = new RegExp(`several BucketRequests \\(one-${count}, two-${count}\\)`);
-      await assert.rejects(steps.bindAccess(`several-${count}`, bucket, { inputs }), several);
-      await lifecycles.accessRequest.delete(found.binding.outputs);
-      for (const request of [one, two]) await steps.destroyRequest(request);
+      const createRequest = (name: string, protocol = "s3") =>
+        client.create(kinds.bucketRequest, {
+          metadata: { namespace, name },
+          spec: { protocol, ...brownfield.request },
+        });
+      tenant.write({ request: null, access: { bucketInstance: tenant.bucketName } });
+      await createRequest("other-protocol", "gcs");
+      await assertAccessRejected(/\[ObjectConflict\].* no BucketRequest/);
+      for (const name of ["one", "two"]) await createRequest(name);
+      await assertAccessRejected(/several BucketRequests \(one, two\)/);
+      await client.delete(kinds.bucketRequest, { namespace, name: "two" });
+      await tenant.up();
+      assert.deepEqual((await tenant.spec("bucket"))["bindings"], [`${tenant.accessName}:${namespace}/one`]);
     });
 
     it("rejects a namespace that is no longer permitted, however the request is named, and keeps existing bindings [K07-045]", async () => {
-      const name = `revoked-${count}`;
-      await adminBucket(name);
-      const joined = await steps.create(`joined-${count}`, { bucketInstanceName: name });
-      const bound = await steps.grant(`bound-${count}`, joined);
-      const asked = await steps.bindAccess(`asked-${count}`, joined);
-      workflow.driver.forget();
-      await workflow.cluster.client.patch(kinds.bucket, { name }, { spec: { permittedNamespaces: [] } });
-      for (const [index, inputs] of [{}, { bucketRequest: undefined }].entries()) {
-        const late = `late-${index}-${count}`;
-        await assert.rejects(steps.bindAccess(late, joined, { inputs }), /\[NamespaceNotPermitted\]/);
-        assert.equal(await find(kinds.bucketAccess, `bucketaccess-${late}-${workflow.namespace}`), undefined);
+      const withAccess = (name: string, bucket: string) => ({
+        ...brownfield,
+        more: `new july.BucketAccessRequest("${name}", { namespace, ${bucket}, bucketAccessClass, serviceAccountName: "none" });`,
+      });
+      await tenant.up(brownfield);
+      // This access is admitted, but its grant waits for a ServiceAccount.
+      const admitted = withAccess("admitted", "bucketRequest");
+      assertCode(await tenant.failUp(admitted), "ObjectMissing");
+      await tenant.patch("bucket", { spec: { permittedNamespaces: [] } });
+      assertCode(await tenant.failUp(admitted), "NamespaceNotPermitted");
+      const buckets = { given: "bucketRequest", inferred: `bucketInstance: "${tenant.bucketName}"` };
+      for (const [name, bucket] of Object.entries(buckets)) {
+        assertCode(await tenant.failUp(withAccess(name, bucket)), "NamespaceNotPermitted");
+        assert.equal(
+          await client.get(kinds.bucketAccess, { name: `bucketaccess-${name}-${namespace}` }),
+          undefined,
+        );
       }
-      // This access was admitted earlier and is waiting for its grant.
-      await assert.rejects(
-        createResource(lifecycles.access, steps.accessInputs(asked)),
-        /\[NamespaceNotPermitted\]/,
-      );
-      assert.deepEqual(workflow.driver.rpcs(), []);
-      const { outputs, inputs } = bound.binding;
-      await lifecycles.accessRequest.update(outputs, inputs);
-      await steps.destroyAccess(bound);
-      await lifecycles.accessRequest.delete(asked.binding.outputs);
-      await steps.destroyRequest(joined);
+      await tenant.up({ ...brownfield, access: { accessSecretName: "moved" } });
+      assert.deepEqual(driver.rpcs(), ["grant"]);
     });
 
-    it("rejects a name collision with another request's BucketAccess, and leaves it unchanged", async () => {
-      const name = `bucketaccess-taken-${count}-${workflow.namespace}`;
-      const spec = {
-        bucketAccessRequestName: "other",
-        bucketAccessRequestNamespace: "elsewhere",
-        provisioner: workflow.provisioner,
-        accessSecretName: "x",
-      };
-      await workflow.cluster.client.create(kinds.bucketAccess, { metadata: { name }, spec });
-      const before = await find(kinds.bucketAccess, name);
-      await assert.rejects(
-        steps.bindAccess(`taken-${count}`, created),
-        /\[ForeignObject\].* BucketAccessRequest elsewhere\/other/,
-      );
-      assert.deepEqual(await find(kinds.bucketAccess, name), before);
-      await workflow.cluster.client.delete(kinds.bucketAccess, { name });
+    it("adopts an existing BucketAccess only if it has the same request and spec [K07-070]", async () => {
+      const { accessName: name } = tenant;
+      const request = { bucketAccessRequestName: "web", bucketAccessRequestNamespace: namespace };
+      const spec = { ...request, provisioner, accessSecretName: name, parameters: { role: "writer" } };
+      const create = (changes: object) =>
+        client.create(kinds.bucketAccess, { metadata: { name }, spec: { ...spec, ...changes } });
+      tenant.write({ ...brownfield, accessClass: { parameters: spec.parameters } });
+      for (const [changes, reason] of [
+        [{ bucketAccessRequestName: "other" }, /\[ForeignObject\].* BucketAccessRequest \S+\/other/],
+        [{ parameters: { role: "admin" } }, /\[ForeignObject\].* another UID or spec/],
+      ] as const) {
+        await create(changes);
+        await assertAccessRejected(reason);
+        await tenant.delete("bucketAccess");
+      }
+      const { metadata } = await create({});
+      await tenant.up();
+      assert.equal(tenant.stack.id("accessRequest"), metadata.uid);
     });
 
     it("rejects a foreign Secret and leaves it unchanged [K07-064]", async () => {
-      const name = `foreign-${count}`;
-      await workflow.cluster.client.create(secretKind, {
-        metadata: { namespace: workflow.namespace, name },
-        data: { key: "dmFsdWU=" },
-      });
-      const before = await find(secretKind, name);
-      const access = await steps.bindAccess(`secret-${count}`, created, { accessSecretName: name });
-      await assert.rejects(
-        createResource(lifecycles.access, steps.accessInputs(access)),
-        errorWith("ForeignObject", "not belong to BucketAccessRequest"),
-      );
-      assert.deepEqual(await find(secretKind, name), before);
-      assert.deepEqual(workflow.driver.rpcs(), []);
-      const own = await steps.grant(`own-${count}`, created);
-      assert.ok((await find(secretKind, `own-${count}-creds`)) !== undefined);
-      await steps.destroyAccess(own);
+      const metadata = { namespace, name: "web-creds" };
+      await client.create(secretKind, { metadata, stringData: { key: "value" } });
+      const before = await client.get(secretKind, metadata);
+      assertCode(await tenant.failUp(brownfield), "ForeignObject", "not belong to BucketAccessRequest");
+      assert.deepEqual([await client.get(secretKind, metadata), driver.rpcs()], [before, []]);
     });
 
-    it("rejects a missing ServiceAccount, and writes no Secret for an existing one [K07-063]", async () => {
-      const access = await steps.bindAccess(`robot-${count}`, created, { serviceAccountName: "robot" });
-      const inputs = steps.accessInputs(access);
-      await assert.rejects(
-        createResource(lifecycles.access, inputs),
-        errorWith("ObjectMissing", /ServiceAccount \S*robot /, "serviceAccountName"),
-      );
-      assert.deepEqual(workflow.driver.rpcs(), []);
-      await workflow.cluster.client.create(serviceAccountKind, {
-        metadata: { namespace: workflow.namespace, name: "robot" },
+    it("rejects a missing ServiceAccount, and writes no Secret for an existing one [K07-063] [K07-071] [K07-077]", async () => {
+      tenant.write({ ...brownfield, access: { accessSecretName: undefined, serviceAccountName: "robot" } });
+      assertCode(await tenant.failUp(), "ObjectMissing", /ServiceAccount \S*robot /, "serviceAccountName");
+      assert.deepEqual(driver.rpcs(), []);
+      await client.create(serviceAccountKind, { metadata: { namespace, name: "robot" } });
+      driver.credentialsFor = () => [];
+      await tenant.up();
+      assert.deepEqual(Object.fromEntries(driver.requests().grant[0]?.permissions ?? []), {
+        "cosi.io/bucket-access": tenant.accessName,
+        "cosi.io/service-account": `${namespace}/robot`,
       });
-      workflow.driver.credentialsFor = () => [];
-      const granted = await steps.complete({
-        ...access,
-        access: await createResource(lifecycles.access, inputs),
+      assert.deepEqual(await tenant.spec("bucketAccess"), {
+        bucketAccessRequestName: "web",
+        bucketAccessRequestNamespace: namespace,
+        serviceAccountName: "robot",
+        provisioner,
+        parameters: {},
       });
-      assert.equal(
-        workflow.driver.requests().grant[0]?.permissions.get("cosi.io/service-account"),
-        `${workflow.namespace}/robot`,
-      );
-      const secrets = await workflow.cluster.client.list(secretKind, { namespace: workflow.namespace });
-      assert.deepEqual(
-        secrets.filter(({ metadata }) => metadata.name.startsWith("robot")),
-        [],
-      );
-      await steps.destroyAccess(granted);
+      assert.deepEqual(await client.list(secretKind, { namespace }), []);
     });
 
     it("rejects a missing provisioner namespace and does not create it [K07-072]", async () => {
-      const provisioner = `nowhere-${count}/rgw.example.com`;
-      await adminBucket(`far-${count}`, { provisioner });
-      const joined = await steps.create(`far-${count}`, {
-        bucketInstanceName: `far-${count}`,
-        inputs: { provisioner },
-      });
-      const options = { accessClass: { provisioner }, inputs: { provisioner } };
-      const access = await steps.bindAccess(`far-${count}`, joined, options);
-      await assert.rejects(
-        createResource(lifecycles.access, steps.accessInputs(access)),
-        /\[ObjectMissing\] Namespace nowhere-\d+ .* provisioner/,
+      const driverName = "nowhere/rgw.example.com";
+      await tenant.patch("bucket", { spec: { provisioner: driverName } });
+      const error = await tenant.failUp({ ...brownfield, driver: { driverName } });
+      assertCode(error, "ObjectMissing", /Namespace nowhere .* provisioner/);
+      assert.deepEqual(
+        [await client.get(namespaceKind, { name: "nowhere" }), driver.rpcs()],
+        [undefined, []],
       );
-      assert.equal(await find(namespaceKind, `nowhere-${count}`), undefined);
-      assert.deepEqual(workflow.driver.rpcs(), []);
-      assert.equal(
-        specOf(await find(kinds.bucketAccess, accessNameOf(access.request)))["accessSecretName"],
-        accessNameOf(access.request),
-      );
+      assert.equal((await tenant.spec("bucketAccess"))["accessSecretName"], tenant.accessName);
     });
   });
 });

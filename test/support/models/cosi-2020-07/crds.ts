@@ -1,4 +1,6 @@
+import type { KubernetesObject } from "../../../../provider/kubernetes/object";
 import { kindsOf, modelNameOf } from "../../../../provider/models/cosi-2020-07/kinds";
+import { readRecord } from "../../../../provider/util/values";
 import type { Cluster } from "../../kubernetes/shared-cluster";
 import { owner } from "../objectstorage/objects";
 import { customResourceDefinitionsProvider as definitions } from "../../providers";
@@ -20,3 +22,7 @@ export const bucketSpec = {
   permittedNamespaces: [],
   protocol: { protocolSignature: "s3", s3: { bucketName: "legacy" } },
 } as const;
+
+export function specOf(object: KubernetesObject | undefined): Record<string, unknown> {
+  return readRecord(object?.["spec"]);
+}

@@ -1,11 +1,7 @@
-import { secretKind } from "../../../../provider/kubernetes/object";
-import { kindsOf } from "../../../../provider/models/cosi-2020-07/kinds";
 import { readBucket, readStatus } from "../../../../provider/models/cosi-2020-07/records";
 import { objectKinds202007, type Cluster } from "../../kubernetes/cluster";
 import { ExampleObjects } from "../../examples/objects";
-
-/** The kinds of cosi.io/v1alpha1. */
-export const kinds = kindsOf("cosi.io");
+import { kinds } from "./crds";
 
 /** The Bucket fields that the example tests read. */
 export interface BucketView {
@@ -31,11 +27,5 @@ export class ExampleObjects202007 extends ExampleObjects {
       finalizers: object.metadata.finalizers ?? [],
       isDeleted: object.metadata.deletionTimestamp !== undefined,
     };
-  }
-
-  /** All non-secret data, including Secret metadata, as text by kind. */
-  async nonSecretTexts(): Promise<Record<string, string>> {
-    const secrets = (await this.list(secretKind)).map(({ metadata }) => metadata);
-    return { ...(await this.cluster.textOfAllButSecrets()), Secrets: JSON.stringify(secrets) };
   }
 }

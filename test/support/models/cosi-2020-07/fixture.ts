@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { decoded, secretFormat } from "../../../../provider/kubernetes/data-object-format";
 import {
+  namespaceKind,
   secretKind,
   type KubernetesKind,
   type KubernetesObject,
@@ -12,6 +13,7 @@ import { newNamespace } from "../../kubernetes/shared-cluster";
 import { ModelFixture } from "../model-fixture";
 import { installCrds202007, kinds } from "./crds";
 import { keysOf, StoringController } from "./storing-controller";
+import { Tenant, type Parts } from "./tenant";
 
 /** A stack with one request and one access, and its namespaces. */
 export interface RequestStack {
@@ -44,11 +46,67 @@ const labels = {
 
 /** The components of the proposal of 2020-07-08. */
 export class Fixture202007 extends ModelFixture<StoringController> {
+  /** The driver's name in the programs of tenants. */
+  readonly provisioner = "default/rgw.example.com";
+  #tenants = 0;
+
   static async start(): Promise<Fixture202007> {
     return new Fixture202007(
       await this.startServers(installCrds202007),
       await new StoringController().start(),
     );
+  }
+
+  override reset(): void {
+    super.reset();
+    this.driver.contextOf = (request) => request.providerContext;
+    this.driver.bucketNameOf = (name) => name;
+    this.driver.credentialsFor = (access) => [keysOf(access)];
+  }
+
+  /** An empty stack. @param namespace Defaults to a new one. */
+  async tenant(namespace?: string): Promise<Tenant> {
+    const own = namespace ?? (await newNamespace(this.cluster));
+    const stack = await this.stackOf("", labels, `stack-${++this.#tenants}`);
+    // A hook of the driver can await a whole run of another stack.
+    const args = { contract: "cosi-2020-07", driverName: this.provisioner, callTimeoutSeconds: 60 };
+    return new Tenant(stack, own, this.cluster.client, (more) => this.programHead(own, { ...args, ...more }));
+  }
+
+  /** A deployed stack in a new namespace. */
+  async deployed(parts: Parts = {}): Promise<Tenant> {
+    const tenant = await this.tenant();
+    await tenant.up(parts);
+    return tenant;
+  }
+
+  /**
+   * A deployed stack, and an empty one in a permitted namespace whose program requests access to the same bucket.
+   *
+   * @param parts The owner's program, which has no access by default.
+   */
+  async sharing(parts: Parts = {}): Promise<{ owner: Tenant; guest: Tenant }> {
+    const guest = await this.tenant();
+    const bucketClass = { additionalPermittedNamespaces: [{ name: guest.namespace }], ...parts.bucketClass };
+    const owner = await this.deployed({ access: null, ...parts, bucketClass });
+    guest.write({ request: { bucketInstanceName: owner.bucketName } });
+    return { owner, guest };
+  }
+
+  /** Creates a Bucket as an admin would. It has the name that `tenant.get("bucket")` reads. */
+  async createAdminBucket({ bucketName: name, namespace }: Tenant, changes: object = {}): Promise<void> {
+    const spec = {
+      provisioner: this.provisioner,
+      permittedNamespaces: [await this.permitted(namespace)],
+      protocol: { protocolSignature: "s3", s3: { bucketName: "legacy", region: "eu-2" } },
+      ...changes,
+    };
+    await this.cluster.client.create(kinds.bucket, { metadata: { name }, spec });
+  }
+
+  /** A namespace's entry in `permittedNamespaces`. */
+  async permitted(name: string): Promise<{ name: string; uid: string | undefined }> {
+    return { name, uid: (await this.cluster.client.get(namespaceKind, { name }))?.metadata.uid };
   }
 
   /** A stack in new namespaces: a bucket request with policy Delete, and an access. */

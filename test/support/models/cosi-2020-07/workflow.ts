@@ -67,12 +67,6 @@ const keys = new july.BucketAccessClass("keys", { driver, name: "keys-" + namesp
 `;
   }
 
-  /** Creates another namespace. */
-  async namespaced(): Promise<{ name: string; uid: string }> {
-    const name = await newNamespace(this.cluster);
-    return { name, uid: await this.uidOfNamespace(name) };
-  }
-
   async uidOfNamespace(name: string): Promise<string> {
     return (await this.cluster.client.get(namespaceKind, { name }))?.metadata.uid ?? "";
   }
