@@ -51,8 +51,11 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-call", "pulumi-cosi-expected-owners-bin"];
     for (const call of driver.fake.calls) {
       assertOpaqueOwners(call);
+      const { "pulumi-cosi-origin": origin, ...others } = call.metadata;
+      if (origin !== undefined)
+        assert.match(String(origin), /^project=program\/stack=stack-\d+\/name=(photos|web)$/);
       assert.deepEqual(
-        Object.keys(call.metadata).filter((key) => !known.includes(key)),
+        Object.keys(others).filter((key) => !known.includes(key)),
         [],
       );
     }
