@@ -1,58 +1,72 @@
 import assert from "node:assert/strict";
-import { secretKind } from "../../../../provider/kubernetes/object";
-import { Steps202002, specOf, type BucketSteps } from "../../../support/models/cosi-2020-02/steps";
-import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
-import { printed } from "../../../support/lifecycle";
-import { beginRun, closeConnections } from "../../../support/run";
-import { kinds } from "../../../support/models/cosi-2020-02/crds";
+import { customResourceDefinitionKind } from "../../../../provider/kubernetes/object";
+import { crdsFor } from "../../../../provider/models/cosi-2020-02/crds";
+import { provisioner } from "../../../support/cosi-2020-02";
+import { assertCode } from "../../../support/errors";
+import { cluster } from "../../../support/kubernetes/shared-cluster";
+import { className, Fixture202002, specOf } from "../../../support/models/cosi-2020-02/fixture";
+import { assertSucceeded } from "../../../support/program-stack";
 
-const bucketIdentifier = { bucketName: "legacy", region: "eu-9" };
-
-describe("an external class with policy Delete for an existing bucket (COSI proposal of 2020-02-27)", function () {
+describe("a class from outside the program, whose CRD has no validation rules (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: Workflow202002;
-  let steps: Steps202002;
+  const isClassExternal = true;
+  let fixture: Fixture202002;
 
   before(async () => {
-    workflow = await Workflow202002.start();
-    steps = new Steps202002(workflow);
+    const group = "unvalidated.cosi.io";
+    const { metadata, spec } =
+      crdsFor(group).find((crd) => crd.spec.names.kind === "BucketClass") ?? assert.fail("no CRD");
+    const withoutRules: unknown = JSON.parse(JSON.stringify(spec), (key, value: unknown) =>
+      key === "x-kubernetes-validations" ? undefined : value,
+    );
+    await (
+      await cluster()
+    ).client.create(customResourceDefinitionKind, { metadata: { name: metadata.name }, spec: withoutRules });
+    fixture = await Fixture202002.start(group);
   });
 
   beforeEach(() => {
-    beginRun();
-    workflow.driver.forget();
+    fixture.reset();
   });
 
-  after(async () => {
-    await closeConnections();
-    await workflow.stop();
+  after(() => fixture.stop());
+
+  it("gives its defaults to the BucketContent, and matches protocols in any case [K02-034] [K02-044] [K02-051] [K02-113]", async () => {
+    const bucketClass = { releasePolicy: undefined, supportedProtocols: ["swift", "S3"] };
+    const photos = await fixture.stack("greenfield", { isClassExternal, bucketClass });
+    assertSucceeded(await photos.stack.up());
+    const spec = specOf((await fixture.objects(photos)).content);
+    assert.deepEqual(
+      ["provisioner", "accessMode", "releasePolicy", "bucketClassName", "parameters"].map((key) => spec[key]),
+      [provisioner, "rw", "Retain", className(photos.namespace), { tier: "gold" }],
+    );
+  });
+
+  it("is rejected if it is not greenfield, brownfield or static [K02-063]", async () => {
+    const { stack } = await fixture.stack("static", {
+      isClassExternal,
+      bucketClass: { bucketIdentifier: undefined },
+    });
+    const { stoppedAt, message } = await stack.up();
+    assertCode(message, "IncompatibleClass", /secretRef .* bucketIdentifier/);
+    assert.equal(stoppedAt, "content");
   });
 
   for (const [bucketCase, calls] of [
     ["brownfield", ["grant", "revoke"]],
     ["static", []],
   ] as const) {
-    it(`is overridden with a warning, and destroy retains the bucket: ${bucketCase} [K02-033] [K02-054]`, async () => {
-      const secretRef = { namespace: workflow.sourceNamespace, name: `${bucketCase}-keys` };
-      const isStatic = bucketCase === "static";
-      if (isStatic) await workflow.cluster.client.create(secretKind, { metadata: secretRef });
-      const bucketClass = {
-        releasePolicy: "Delete",
-        bucketIdentifier,
-        ...(isStatic ? { provisioner: null, secretRef } : {}),
-      } as const;
-      let created: BucketSteps | undefined;
-      const lines = await printed(async () => {
-        created = await steps.up(bucketCase, { bucketClass });
-      });
-      assert.ok(created !== undefined);
-      assert.match(lines.join("\n"), new RegExp(`releasePolicy Delete and is ${bucketCase}.* Retain`));
-      const content = await workflow.cluster.client.get(kinds.bucketContent, {
-        name: steps.contentName(created),
-      });
-      assert.equal(specOf(content)["releasePolicy"], "Retain");
-      await steps.destroy(created);
-      assert.deepEqual(workflow.driver.rpcs(), calls);
+    it(`has Delete overridden with a warning, and destroy retains the bucket: ${bucketCase} [K02-033] [K02-054]`, async () => {
+      const bucketClass = { releasePolicy: "Delete", provisioner };
+      const photos = await fixture.stack(bucketCase, { isClassExternal, bucketClass });
+      const result = await photos.stack.up();
+      assertSucceeded(result);
+      const warnings = result.warnings.join("\n");
+      assert.match(warnings, new RegExp(`releasePolicy Delete and is ${bucketCase}.* Retain`));
+      assert.equal(warnings.includes(`"${provisioner}" is not called`), bucketCase === "static");
+      assert.equal(specOf((await fixture.objects(photos)).content)["releasePolicy"], "Retain");
+      assertSucceeded(await photos.stack.destroy());
+      assert.deepEqual(fixture.driver.rpcs(), calls);
     });
   }
 });

@@ -1,217 +1,178 @@
 import assert from "node:assert/strict";
-import {
-  secretKind,
-  type KubernetesKind,
-  type KubernetesObject,
-} from "../../../../provider/kubernetes/object";
+import { secretKind } from "../../../../provider/kubernetes/object";
 import { provisioner } from "../../../support/cosi-2020-02";
-import { Steps202002, specOf, statusOf, type BucketSteps } from "../../../support/models/cosi-2020-02/steps";
-import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
+import { newNamespace } from "../../../support/kubernetes/shared-cluster";
+import { kinds } from "../../../support/models/cosi-2020-02/crds";
+import {
+  adminSecret,
+  className,
+  dataOf,
+  Fixture202002,
+  specOf,
+  statusOf,
+  type BucketStack,
+} from "../../../support/models/cosi-2020-02/fixture";
 import { s3Of } from "../../../support/models/cosi-2020-02/storing-handler";
 import { assertInOrder } from "../../../support/models/in-order";
-import { kinds } from "../../../support/models/cosi-2020-02/crds";
-import { closeConnections } from "../../../support/run";
+import { Timeline } from "../../../support/models/timeline";
+import { assertSucceeded } from "../../../support/program-stack";
 
-const identifier = {
-  bucketName: "legacy",
-  region: "eu-9",
-  endpoint: "https://legacy.example.com",
-  tenant: "t1",
-};
+const location = { bucketName: "legacy", region: "eu-9", endpoint: "https://legacy.example.com" };
+const bucketIdentifier = { ...location, tenant: "t1" };
 
 describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)", function () {
   this.timeout(180_000);
-  let workflow: Workflow202002;
-  let steps: Steps202002;
-  const find = (kind: KubernetesKind, name: string, namespace?: string) =>
-    workflow.cluster.client.get(kind, { name, namespace });
-  const dataOf = (secret: KubernetesObject | undefined): Record<string, string> =>
-    Object.fromEntries(
-      Object.entries((secret?.["data"] ?? {}) as Record<string, string>).map(([key, value]) => [
-        key,
-        Buffer.from(value, "base64").toString(),
-      ]),
-    );
-  const label = provisioner;
+  let fixture: Fixture202002;
 
   before(async () => {
-    workflow = await Workflow202002.start();
-    steps = new Steps202002(workflow);
+    fixture = await Fixture202002.start();
   });
 
-  after(async () => {
-    await closeConnections();
-    await workflow.stop();
-  });
+  after(() => fixture.stop());
+
+  async function watch({ namespace }: BucketStack): Promise<Timeline> {
+    const { client, target } = fixture.cluster;
+    const timeline = await Timeline.start(client, target.kubeconfig ?? "", namespace, [
+      { kind: kinds.bucket, namespaced: true },
+      { kind: kinds.bucketContent, namespaced: false },
+      { kind: secretKind, namespaced: false },
+    ]);
+    return timeline.whenWatchable();
+  }
 
   describe("greenfield", () => {
-    let photos: BucketSteps;
-    let content: string;
-    let created: string[];
-    let ended: string[];
-    let objects: Record<"bucket" | "content" | "source" | "copy", KubernetesObject | undefined>;
-    const during: string[] = [];
+    let photos: BucketStack;
+    let objects: Awaited<ReturnType<Fixture202002["objects"]>>;
+    let bucketName: string;
+    let events: string[];
+    const finalizers: unknown[] = [];
 
     before(async () => {
-      const off = workflow.driver.on("received", async () => {
-        const [bucket, own] = [
-          await find(kinds.bucket, "photos", workflow.namespace),
-          await find(kinds.bucketContent, content),
-        ];
-        during.push(...[bucket, own].map((object) => object?.metadata.finalizers?.join() ?? "none"));
+      photos = await fixture.stack("greenfield", { bucket: { bucketPrefix: "YosemitePhotos-" } });
+      const timeline = await watch(photos);
+      const off = fixture.driver.on("received", async ({ rpc }) => {
+        const { bucket, content } = await fixture.objects(photos);
+        finalizers.push(bucket?.metadata.finalizers, content?.metadata.finalizers);
+        await timeline.mark(`${rpc} received`);
         return undefined;
       });
-      const bound = await steps.bindContent("photos", { bucketPrefix: "YosemitePhotos-" });
-      content = steps.contentName(bound);
-      photos = await steps.complete(bound);
-      objects = {
-        bucket: await find(kinds.bucket, "photos", workflow.namespace),
-        content: await find(kinds.bucketContent, content),
-        source: await find(secretKind, content, workflow.sourceNamespace),
-        copy: await find(secretKind, "photos-creds", workflow.namespace),
-      };
-      created = await workflow.timeline.texts();
-      await steps.destroy(photos);
-      ended = (await workflow.timeline.texts()).slice(created.length);
+      assertSucceeded(await photos.stack.up());
+      objects = await fixture.objects(photos);
+      bucketName = `YosemitePhotos-${objects.uid}`;
+      assertSucceeded(await photos.stack.destroy());
+      events = await timeline.texts();
       off();
     });
 
-    it("calls CreateBucket once, and DeleteBucket once at the end [K02-058] [K02-060] [K02-067] [K02-088]", () => {
-      assert.deepEqual(workflow.driver.rpcs(), ["create", "delete"]);
-      const [create] = workflow.driver.requests().create;
-      assert.deepEqual(create?.DriverParameters, new Map([["tier", "gold"]]));
-      assert.equal(create.AccessMode, 3);
+    it("creates one bucket, named by the exact prefix and the UID, and deletes it [K02-022] [K02-023] [K02-058] [K02-060] [K02-067] [K02-088]", async () => {
+      assert.deepEqual(fixture.driver.rpcs(), ["create", "delete"]);
+      const [create] = fixture.driver.requests().create;
+      assert.deepEqual(
+        [create?.RequestBucketName, create?.DriverParameters, create?.AccessMode],
+        [bucketName, new Map([["tier", "gold"]]), 3],
+      );
+      await fixture.assertNothingLeft(photos);
     });
 
-    it("requests a name made of the exact prefix and the Bucket's UID [K02-022] [K02-023]", () => {
-      const [create] = workflow.driver.requests().create;
-      assert.equal(create?.RequestBucketName, `YosemitePhotos-${photos.bucket.uid}`);
-    });
-
-    it("names the BucketContent after the class and UID, and copies the class's fields [K02-031] [K02-032] [K02-035] [K02-036] [K02-044]", () => {
-      assert.equal(content, `gold-${workflow.namespace}-${photos.bucket.uid}`);
-      const { bucketRef, secretRef, protocolS3, ...copied } = specOf(objects.content);
-      assert.deepEqual(copied, {
+    it("records the class, the owner, the Secret and the response in the BucketContent [K02-031] [K02-032] [K02-035] [K02-036] [K02-037] [K02-039] [K02-041] [K02-043] [K02-044]", () => {
+      const { namespace, sourceNamespace } = photos;
+      const name = `${className(namespace)}-${objects.uid}`;
+      assert.equal(objects.content?.metadata.name, name);
+      const { bucketRef, ...spec } = specOf(objects.content);
+      const { resourceVersion, ...reference } = bucketRef as Record<string, string>;
+      assert.deepEqual(reference, { namespace, name: "photos", uuid: objects.uid });
+      assert.match(resourceVersion ?? "", /^\d+$/);
+      assert.deepEqual(spec, {
         provisioner,
         releasePolicy: "Delete",
         accessMode: "rw",
-        bucketClassName: `gold-${workflow.namespace}`,
+        bucketClassName: className(namespace),
         protocol: "s3",
         parameters: { tier: "gold" },
-      });
-      assert.ok(bucketRef !== undefined && secretRef !== undefined && protocolS3 !== undefined);
-    });
-
-    it("records the owner, the Secret and the driver's response in the BucketContent [K02-037] [K02-039] [K02-041] [K02-043]", () => {
-      const { bucketRef, secretRef, protocolS3 } = specOf(objects.content);
-      const { resourceVersion, ...reference } = bucketRef as Record<string, string>;
-      const { namespace, name, uid } = photos.bucket;
-      assert.deepEqual(reference, { namespace, name, uuid: uid });
-      assert.match(resourceVersion ?? "", /^\d+$/);
-      assert.deepEqual(secretRef, { namespace: workflow.sourceNamespace, name: content });
-      assert.deepEqual(protocolS3, {
-        endpoint: "https://s3.eu-1.example.com",
-        bucketName: `YosemitePhotos-${uid}`,
-        region: "eu-1",
-        signatureVersion: "V4",
-        userName: `user-YosemitePhotos-${uid}`,
-        accessKeyId: dataOf(objects.copy)["accessKeyId"],
+        secretRef: { namespace: sourceNamespace, name },
+        protocolS3: {
+          endpoint: "https://s3.eu-1.example.com",
+          bucketName,
+          region: "eu-1",
+          signatureVersion: "V4",
+          userName: `user-${bucketName}`,
+          accessKeyId: dataOf(objects.copy)["accessKeyId"],
+        },
       });
     });
 
     it("keeps the credentials in a Secret that the BucketContent owns [K02-020] [K02-068] [K02-074]", () => {
-      const { uid } = photos.bucket;
-      assert.deepEqual(Object.keys(dataOf(objects.source)).sort(), [
-        "accessKeyId",
-        "bucketName",
-        "endpoint",
-        "protocol",
-        "region",
-        "secretKey",
-        "signatureVersion",
-        "userName",
-      ]);
-      const { protocol, bucketName } = dataOf(objects.source);
-      assert.deepEqual([protocol, bucketName], ["s3", `YosemitePhotos-${uid}`]);
-      assert.equal(objects.source?.["type"], "Opaque");
-      const { apiVersion, kind } = kinds.bucketContent;
-      const owners = objects.source.metadata.ownerReferences?.map((owner) => ({
-        ...owner,
-        controller: undefined,
-      }));
-      assert.deepEqual(owners, [
-        { apiVersion, kind, name: content, uid: objects.content?.metadata.uid, controller: undefined },
-      ]);
+      const { source, content, contentName } = objects;
+      const { secretKey, ...data } = dataOf(source);
+      assert.match(secretKey ?? "", /^feb-s3cr3t/);
+      assert.deepEqual(data, { protocol: "s3", ...(specOf(content)["protocolS3"] as object) });
+      assert.equal(source?.["type"], "Opaque");
+      assert.deepEqual(
+        source.metadata.ownerReferences?.map(({ apiVersion, kind, name, uid }) => [
+          apiVersion,
+          kind,
+          name,
+          uid,
+        ]),
+        [[kinds.apiVersion, "BucketContent", contentName, content?.metadata.uid]],
+      );
     });
 
     it("copies the Secret to the user's namespace with its data and type unchanged [K02-025] [K02-070]", () => {
       assert.deepEqual(dataOf(objects.copy), dataOf(objects.source));
       assert.equal(objects.copy?.["type"], "Opaque");
       const [owner] = objects.copy.metadata.ownerReferences ?? [];
-      assert.deepEqual([owner?.kind, owner?.name, owner?.uid], ["Bucket", "photos", photos.bucket.uid]);
+      assert.deepEqual([owner?.kind, owner?.name, owner?.uid], ["Bucket", "photos", objects.uid]);
     });
 
     it("labels managed objects with the provisioner [K02-016] [K02-017]", () => {
-      for (const object of Object.values(objects)) {
-        assert.equal(object?.metadata.labels?.["cosi.io/provisioner"], label);
+      for (const object of [objects.bucket, objects.content, objects.source, objects.copy]) {
+        assert.equal(object?.metadata.labels?.["cosi.io/provisioner"], provisioner);
       }
     });
 
-    it("holds both finalizers during the driver call [K02-019]", () => {
-      assert.deepEqual(during, Array<string>(4).fill("cosi.io/finalizer"));
+    it("holds both finalizers during the driver calls [K02-019]", () => {
+      assert.deepEqual(finalizers.flat(), Array<string>(4).fill("cosi.io/finalizer"));
     });
 
-    it("binds last [K02-027] [K02-071]", () => {
-      assert.deepEqual(statusOf(objects.bucket), { phase: "Bound", bucketContentName: content });
-      assert.deepEqual(statusOf(objects.content), {
-        phase: "Bound",
-        message: `bound to Bucket ${workflow.namespace}/photos`,
-      });
-    });
-
-    it("follows the workflow's steps in order [K02-047] [K02-065] [K02-066] [K02-069]", () => {
+    it("follows the workflow's steps in order, and binds last [K02-027] [K02-047] [K02-065] [K02-066] [K02-069] [K02-071]", () => {
+      const { contentName } = objects;
       assertInOrder(
-        created,
+        events,
         "Bucket photos +finalizer cosi.io/finalizer",
         'Bucket photos status {"phase":"Pending"}',
-        `BucketContent ${content} added`,
-        "CreateBucket received",
-        "CreateBucket done",
-        `Secret ${content} added`,
-        `BucketContent ${content} status {"message":"the credentials are available","phase":"Ready"`,
+        `BucketContent ${contentName} added`,
+        "create received",
+        `Secret ${contentName} added`,
+        `BucketContent ${contentName} status {"message":"the credentials are available","phase":"Ready"`,
         "Secret photos-creds added",
-        `BucketContent ${content} status {"message":"bound to`,
-        `Bucket photos status {"bucketContentName":"${content}","phase":"Bound"}`,
+        `BucketContent ${contentName} status {"message":"bound to`,
+        `Bucket photos status {"bucketContentName":"${contentName}","phase":"Bound"}`,
       );
+      assert.deepEqual(statusOf(objects.bucket), { phase: "Bound", bucketContentName: contentName });
+      const message = `bound to Bucket ${photos.namespace}/photos`;
+      assert.deepEqual(statusOf(objects.content), { phase: "Bound", message });
     });
 
     it("deletes in reverse order, with the Bucket last [K02-086] [K02-087] [K02-091] [K02-092] [K02-093]", () => {
+      const content = `BucketContent ${objects.contentName}`;
       assertInOrder(
-        ended,
-        'Bucket photos status {"bucketContentName"',
-        `BucketContent ${content} status {"conditions":[{`,
+        events,
+        firstEvent(events, "Bucket photos", '"type":"Deleting"'),
+        firstEvent(events, content, '"type":"Deleting"'),
         "Secret photos-creds deleted",
-        `Secret ${content} deleted`,
-        "DeleteBucket received",
-        "DeleteBucket done",
-        `BucketContent ${content} status {"conditions":[{`,
-        `BucketContent ${content} -finalizer cosi.io/finalizer`,
-        `BucketContent ${content} deleted`,
+        `Secret ${objects.contentName} deleted`,
+        "delete received",
+        firstEvent(events, content, '"phase":"Released"'),
+        `${content} -finalizer cosi.io/finalizer`,
+        `${content} deleted`,
         "Bucket photos -finalizer cosi.io/finalizer",
         "Bucket photos deleted",
-      );
-      const conditions = ended.filter((text) => text.startsWith("Bucket photos status"));
-      assert.match(conditions[0] ?? "", /"type":"Deleting"/);
-      assert.ok(
-        ended.some((text) =>
-          /^BucketContent .* "?status .*"phase":"Released"/.test(text.replace(" status", ' "status')),
-        ),
       );
     });
 
     it("passes the values from the create response to DeleteBucket [K02-105]", () => {
-      const [request] = workflow.driver.requests().delete;
-      const bucketName = `YosemitePhotos-${photos.bucket.uid}`;
+      const [request] = fixture.driver.requests().delete;
       assert.deepEqual(request?.Protocol?.value, {
         BucketName: bucketName,
         Region: "eu-1",
@@ -223,147 +184,88 @@ describe("the lifecycle of a Bucket in each case (COSI proposal of 2020-02-27)",
       assert.equal(request.RetainPolicy, 1);
       assert.deepEqual(request.DriverParameters, new Map([["tier", "gold"]]));
     });
-
-    it("leaves nothing in the driver", () => {
-      assert.deepEqual([workflow.driver.buckets.size, workflow.driver.accounts.size], [0, 0]);
-    });
   });
 
-  describe("greenfield under Retain", () => {
-    before(async () => {
-      await workflow.restart();
-      const kept = await steps.up("kept", { bucketClass: { releasePolicy: "Retain" } });
-      await steps.destroy(kept);
+  describe("without a bucket to delete", () => {
+    beforeEach(() => {
+      fixture.reset();
     });
 
-    it("revokes the account and retains the bucket [K02-088] [K02-094] [K02-107]", () => {
-      assert.deepEqual(workflow.driver.rpcs(), ["create", "revoke"]);
-      assert.equal(workflow.driver.buckets.size, 1);
-      assert.equal(workflow.driver.accounts.size, 0);
-      const [create] = workflow.driver.requests().create;
-      const [revoke] = workflow.driver.requests().revoke;
-      assert.deepEqual(s3Of(revoke?.RequestProtocol), {
-        ...s3Of(revoke?.RequestProtocol),
-        BucketName: create?.RequestBucketName,
-        UserName: `user-${create?.RequestBucketName ?? ""}`,
-      });
-      workflow.driver.buckets.clear();
-    });
-  });
-
-  describe("brownfield", () => {
-    let legacy: BucketSteps;
-    let second: BucketSteps;
-
-    before(async () => {
-      await workflow.restart();
-      const bucketClass = {
-        releasePolicy: "Retain",
-        bucketIdentifier: identifier,
-        accessMode: "ro",
-      } as const;
-      legacy = await steps.up("legacy", { bucketClass });
-      const other = new Steps202002(workflow, await workflow.otherNamespace());
-      second = await other.up("second", { bucketClass });
+    it("Retain only revokes the account, also if the source Secret was deleted manually [K02-088] [K02-092] [K02-094] [K02-107]", async () => {
+      const photos = await fixture.stack("greenfield", { bucketClass: { releasePolicy: "Retain" } });
+      assertSucceeded(await photos.stack.up());
+      const { uid, source } = await fixture.objects(photos);
+      await fixture.cluster.client.delete(secretKind, source?.metadata ?? assert.fail("no source Secret"));
+      assertSucceeded(await photos.stack.destroy());
+      assert.deepEqual(fixture.driver.rpcs(), ["create", "revoke"]);
+      const { BucketName, UserName } = s3Of(fixture.driver.requests().revoke[0]?.RequestProtocol);
+      assert.deepEqual([BucketName, UserName], [uid, `user-${uid}`]);
+      assert.ok(fixture.driver.buckets.delete(uid), "the bucket was deleted");
+      await fixture.assertNothingLeft(photos);
     });
 
-    it("calls GrantBucketAccess with the identifier and the parameters [K02-056] [K02-061] [K02-077] [K02-078]", () => {
-      assert.deepEqual(workflow.driver.rpcs(), ["grant", "grant"]);
-      const [grant] = workflow.driver.requests().grant;
+    it("brownfield grants and revokes one account for each Bucket, with the class's identifier [K02-056] [K02-061] [K02-075] [K02-077] [K02-078] [K02-079] [K02-089]", async () => {
+      const bucketClass = { bucketIdentifier, accessMode: "ro", parameters: { tier: "gold" } };
+      const photos = await fixture.stack("brownfield", { bucketClass });
+      const { stack } = photos;
+      const alone = stack.program;
+      const other = await newNamespace(fixture.cluster);
+      stack.program += `new Bucket("second", { namespace: "${other}", requestProtocol: "s3", bucketClass });`;
+      assertSucceeded(await stack.up());
+      assert.equal(fixture.driver.accounts.size, 2);
+      const [grant] = fixture.driver.requests().grant;
       assert.deepEqual(grant?.Protocol?.value, {
         BucketName: "legacy",
         Region: "eu-9",
-        Endpoint: "https://legacy.example.com",
+        Endpoint: location.endpoint,
         AccessKeyId: "",
         UserName: "",
         SignatureVersion: 0,
       });
-      assert.deepEqual(
-        grant.DriverParameters,
-        new Map([
-          ["tier", "gold"],
-          ["tenant", "t1"],
-        ]),
-      );
+      assert.deepEqual(Object.fromEntries(grant.DriverParameters), { tier: "gold", tenant: "t1" });
       assert.equal(grant.AccessMode, 1);
+      assert.equal(dataOf((await fixture.objects(photos)).copy)["endpoint"], location.endpoint);
+
+      stack.program = alone;
+      assertSucceeded(await stack.up());
+      await fixture.assertBound(photos);
+      assertSucceeded(await stack.destroy());
+      assert.deepEqual(fixture.driver.rpcs(), ["grant", "grant", "revoke", "revoke"]);
+      await fixture.assertNothingLeft(photos);
     });
 
-    it("writes the class's bucket location and the granted keys to the Secret [K02-075]", async () => {
-      const secret = dataOf(await find(secretKind, "legacy-creds", workflow.namespace));
-      assert.equal(secret["endpoint"], "https://legacy.example.com");
-      assert.match(secret["secretKey"] ?? "", /^feb-s3cr3t/);
-    });
-
-    it("gives each Bucket its own account, and revokes one without affecting the other [K02-079] [K02-089]", async () => {
-      assert.equal(workflow.driver.accounts.size, 2);
-      await steps.destroy(legacy);
-      assert.deepEqual(workflow.driver.rpcs(), ["grant", "grant", "revoke"]);
-      assert.equal(workflow.driver.accounts.size, 1);
-      const bound = await find(kinds.bucketContent, steps.contentName(second));
-      assert.equal(statusOf(bound)["phase"], "Bound");
-      await new Steps202002(workflow, second.bucket.namespace).destroy(second);
-      assert.equal(workflow.driver.accounts.size, 0);
-    });
-  });
-
-  describe("static", () => {
-    let archive: BucketSteps;
-    let admins: KubernetesObject;
-    let ended: string[];
-
-    before(async () => {
-      await workflow.restart();
-      admins = await workflow.cluster.client.create(secretKind, {
-        type: "example.com/keys",
-        metadata: { namespace: workflow.sourceNamespace, name: "archive-keys" },
-        data: { key: Buffer.from([0, 255, 1, 254]).toString("base64"), user: "YQ==" },
-      });
-      const secretRef = { namespace: workflow.sourceNamespace, name: "archive-keys" };
-      archive = await steps.up("archive", {
-        bucketClass: { provisioner: null, releasePolicy: "Retain", bucketIdentifier: identifier, secretRef },
-      });
-    });
-
-    it("makes no call, and takes the bucket's details and Secret from the class [K02-062] [K02-081] [K02-085]", async () => {
-      assert.deepEqual(workflow.driver.rpcs(), []);
-      const content = await find(kinds.bucketContent, steps.contentName(archive));
-      const { secretRef, protocolS3, provisioner: none } = specOf(content);
-      assert.deepEqual(secretRef, { namespace: workflow.sourceNamespace, name: "archive-keys" });
-      const { bucketName, region, endpoint } = identifier;
-      assert.deepEqual(protocolS3, { bucketName, region, endpoint });
-      assert.equal(none, undefined);
-      assert.equal(content?.metadata.labels, undefined);
+    it("static copies the admin's Secret byte for byte, never changes it, and makes no call [K02-062] [K02-081] [K02-082] [K02-083] [K02-085] [K02-095]", async () => {
+      const photos = await fixture.stack("static", { bucketClass: { bucketIdentifier } });
+      const secretRef = { namespace: photos.sourceNamespace, name: adminSecret.name };
+      const original = await fixture.cluster.client.get(secretKind, secretRef);
+      const timeline = await watch(photos);
+      assertSucceeded(await photos.stack.up());
+      const { uid, contentName, content, copy } = await fixture.objects(photos);
+      const spec = specOf(content);
+      assert.deepEqual([spec["secretRef"], spec["protocolS3"]], [secretRef, location]);
+      assert.deepEqual([spec["provisioner"], content?.metadata.labels], [undefined, undefined]);
       assert.equal(statusOf(content)["phase"], "Bound");
-    });
+      assert.deepEqual([copy?.["type"], copy?.["data"]], [adminSecret.type, adminSecret.data]);
+      assert.equal(copy?.metadata.ownerReferences?.[0]?.uid, uid);
 
-    it("copies the admin's Secret byte for byte, with its type [K02-082]", async () => {
-      const copy = await find(secretKind, "archive-creds", workflow.namespace);
-      assert.ok(copy !== undefined);
-      assert.deepEqual(copy["data"], admins["data"]);
-      assert.equal(copy["type"], "example.com/keys");
-      assert.equal(copy.metadata.ownerReferences?.[0]?.uid, archive.bucket.uid);
-    });
-
-    it("is deleted without an RPC, leaving the admin's Secret unchanged [K02-083] [K02-095]", async () => {
-      const before = (await workflow.timeline.texts()).length;
-      const content = steps.contentName(archive);
-      await steps.destroy(archive);
-      ended = (await workflow.timeline.texts()).slice(before);
+      assertSucceeded(await photos.stack.destroy());
+      const events = await timeline.texts();
       assertInOrder(
-        ended,
-        "Secret archive-creds deleted",
-        `BucketContent ${content} status`,
-        `BucketContent ${content} -finalizer cosi.io/finalizer`,
-        `BucketContent ${content} deleted`,
-        "Bucket archive deleted",
+        events,
+        "Secret photos-creds deleted",
+        firstEvent(events, `BucketContent ${contentName}`, '"phase":"Released"'),
+        `BucketContent ${contentName} -finalizer cosi.io/finalizer`,
+        `BucketContent ${contentName} deleted`,
+        "Bucket photos deleted",
       );
-      assert.ok(
-        ended.some(
-          (text) => text.startsWith(`BucketContent ${content} status`) && text.includes('"phase":"Released"'),
-        ),
-      );
-      assert.deepEqual(await find(secretKind, "archive-keys", workflow.sourceNamespace), admins);
-      assert.deepEqual(workflow.driver.rpcs(), []);
+      assert.deepEqual(await fixture.cluster.client.get(secretKind, secretRef), original);
+      assert.deepEqual(fixture.driver.rpcs(), []);
     });
   });
 });
+
+/** The first event of an object that contains a text. */
+function firstEvent(events: readonly string[], object: string, text: string): string {
+  const found = events.find((event) => event.startsWith(object) && event.includes(text));
+  return found ?? assert.fail(`${object} never has ${text}`);
+}

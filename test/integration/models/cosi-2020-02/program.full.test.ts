@@ -4,9 +4,8 @@ import {
   type KubernetesKind,
   type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
-import { specOf, statusOf } from "../../../support/models/cosi-2020-02/steps";
+import { dataOf, specOf, statusOf } from "../../../support/models/cosi-2020-02/fixture";
 import { Workflow202002 } from "../../../support/models/cosi-2020-02/workflow";
-import { errors } from "../../../support/programs/output";
 import type { Stack } from "../../../support/stack";
 import { assertInOrder } from "../../../support/models/in-order";
 import { kinds } from "../../../support/models/cosi-2020-02/crds";
@@ -14,15 +13,6 @@ import { kinds } from "../../../support/models/cosi-2020-02/crds";
 const podKind: KubernetesKind = { apiVersion: "v1", kind: "Pod", plural: "pods" };
 const up = ["up", "--yes", "--skip-preview"];
 const destroy = ["destroy", "--yes", "--skip-preview"];
-
-interface Choice {
-  readonly prefix: string;
-  readonly tier: string;
-  readonly secretTimeout: number;
-  readonly protectData: boolean;
-}
-
-const first: Choice = { prefix: "YosemitePhotos-", tier: "one", secretTimeout: 30, protectData: true };
 
 describe("a program for the COSI proposal of 2020-02-27, with the real CLI and only an API server", function () {
   this.timeout(600_000);
@@ -32,21 +22,21 @@ describe("a program for the COSI proposal of 2020-02-27, with the real CLI and o
   let firstUp: string;
   let created: string[];
 
-  const program = ({ prefix, tier, secretTimeout, protectData }: Choice): string =>
+  const program = (): string =>
     `${workflow.programHead()}
 import * as k8s from "@pulumi/kubernetes";
 const gold = new february.BucketClass("gold", {
-  driver, name: "gold-" + namespace, supportedProtocols: ["s3"], releasePolicy: "Delete", parameters: { tier: ${JSON.stringify(tier)} },
+  driver, name: "gold-" + namespace, supportedProtocols: ["s3"], releasePolicy: "Delete",
 });
 const photos = new february.Bucket("photos", {
-  namespace, requestProtocol: "s3", bucketClass: gold, bucketPrefix: ${JSON.stringify(prefix)}, secretName: "photos-creds",
-  secretTimeout: ${secretTimeout}, protectData: ${String(protectData)},
+  namespace, requestProtocol: "s3", bucketClass: gold, bucketPrefix: "YosemitePhotos-", secretName: "photos-creds",
 });
+new february.Bucket("videos", { namespace, requestProtocol: "s3", bucketClass: gold });
 const legacy = new february.BucketClass("legacy", {
   driver, name: "legacy-" + namespace, supportedProtocols: ["s3"],
   bucketIdentifier: { bucketName: "legacy", endpoint: "https://legacy.example.com" },
 });
-new february.Bucket("old", { namespace, requestProtocol: "s3", bucketClassName: legacy.className, driver, protectData: ${String(protectData)} }, { dependsOn: [legacy] });
+new february.Bucket("old", { namespace, requestProtocol: "s3", bucketClassName: legacy.className, driver }, { dependsOn: [legacy] });
 const admins = new k8s.core.v1.Secret("archive", {
   metadata: { namespace: ${JSON.stringify(workflow.sourceNamespace)}, name: "archive", annotations: {
     "pulumi.com/deletionPropagationPolicy": "background",
@@ -91,10 +81,17 @@ export const contentName = photos.contentName;
     await workflow.cluster.client.create(account, {
       metadata: { namespace: workflow.namespace, name: "default" },
     });
-    stack = await workflow.stack(program(first));
+    stack = await workflow.stack(program());
     ({ text: firstPreview } = await stack.run(["preview", "--diff"]));
     assert.deepEqual(workflow.driver.rpcs(), []);
     await workflow.restart();
+    // A create gets no response until the other one has arrived, so `up` succeeds only if they run in parallel.
+    const bothArrived = Promise.withResolvers<undefined>();
+    workflow.driver.on("received", () => {
+      const names = workflow.driver.requests().create.map(({ RequestBucketName }) => RequestBucketName);
+      if (new Set(names).size === 2) bothArrived.resolve(undefined);
+      return bothArrived.promise;
+    });
     const upResult = await stack.run(up);
     assert.equal(upResult.code, 0, upResult.text);
     firstUp = upResult.text;
@@ -109,7 +106,7 @@ export const contentName = photos.contentName;
   });
 
   it("deploys in one up, with each Bucket as the parent of its resources [K02-001] [K02-002] [K02-004]", async () => {
-    assert.deepEqual(workflow.driver.rpcs().sort(), ["create", "grant"]);
+    assert.deepEqual(workflow.driver.rpcs().sort(), ["create", "create", "grant"]);
     const { resources } = await stack.state();
     const childrenOf = (parent: string): string[] =>
       resources
@@ -135,7 +132,16 @@ export const contentName = photos.contentName;
       "WorkloadAnchor",
     ]);
     for (const content of await contents()) assert.equal(statusOf(content)["phase"], "Bound");
-    assert.equal((await contents()).length, 3);
+    assert.equal((await contents()).length, 4);
+  });
+
+  it("creates the Buckets of one class in parallel, each with its own bucket and key [K02-073]", async () => {
+    const secrets = [await find(secretKind, "photos-creds"), await find(secretKind, "videos")].map(dataOf);
+    assert.deepEqual(
+      new Set(secrets.map(({ bucketName }) => bucketName)),
+      new Set(workflow.driver.buckets.keys()),
+    );
+    assert.equal(new Set(secrets.map(({ accessKeyId }) => accessKeyId)).size, 2);
   });
 
   it("starts the workload after the Secret exists [K02-011] [K02-072]", async () => {
@@ -154,7 +160,7 @@ export const contentName = photos.contentName;
 
   it("keeps credentials out of the output, the state and all objects except Secrets [K02-076]", async () => {
     const accounts = [...workflow.driver.accounts.values()];
-    assert.equal(accounts.length, 2);
+    assert.equal(accounts.length, 3);
     for (const [index, { secretKey }] of accounts.entries())
       stack.registerSecret(`secret key ${index}`, secretKey);
     const { text: exported } = await stack.run(["stack", "export"]);
@@ -183,44 +189,16 @@ export const contentName = photos.contentName;
     assert.deepEqual(await written(), before);
   });
 
-  it("previews only the class when a class is edited [K02-046] [K02-059]", async () => {
-    stack.write(program({ ...first, tier: "two" }));
-    const { code, text } = await stack.run(["preview"]);
-    assert.equal(code, 0, text);
-    const changed = text.split("\n").filter((line) => /^\s*(~|\+-|\+|-)\s/.test(line));
-    assert.ok(
-      changed.length > 0 &&
-        changed.every((line) => /BucketClass\s+gold|(Name|Deletion)Guard\s+gold/.test(line)),
-      text,
-    );
-  });
-
-  it("replaces nothing when protectData or the Secret timeout changes", async () => {
-    stack.write(program({ ...first, protectData: false, secretTimeout: 40 }));
-    const { code, text } = await stack.run(["preview", "--diff"]);
-    assert.equal(code, 0, text);
-    assert.doesNotMatch(text, /replace/, text);
-  });
-
-  it("rejects a change that would delete data in the preview, with a remedy [K02-029]", async () => {
-    stack.write(program({ ...first, prefix: "other-" }));
-    const { code, text } = await stack.run(["preview"]);
-    assert.notEqual(code, 0);
-    assert.match(errors(text).join("\n"), /\[DataProtected\].*releasePolicy/);
-    assert.match(text, /releasePolicy .*"Retain".*pulumi up/);
-    assert.deepEqual(workflow.driver.rpcs(), []);
-  });
-
   it("destroys the workload, Secrets, backend resources and objects in order, and reports what is retained [K02-011] [K02-089] [K02-093] [K02-094]", async () => {
-    stack.write(program(first));
     await workflow.restart();
     const { code, text } = await stack.run(destroy);
     assert.equal(code, 0, text);
     assert.match(text, /old: is retained .* driver rgw.example.com, protocol s3, bucket legacy/);
-    assert.deepEqual(workflow.driver.rpcs().sort(), ["delete", "revoke"]);
+    assert.deepEqual(workflow.driver.rpcs().sort(), ["delete", "delete", "revoke"]);
     const ended = await workflow.timeline.texts();
     assertInOrder(ended, "Secret photos-creds deleted", "DeleteBucket received", "Bucket photos deleted");
-    for (const name of ["photos", "old", "archive"]) assert.equal(await find(kinds.bucket, name), undefined);
+    for (const name of ["photos", "videos", "old", "archive"])
+      assert.equal(await find(kinds.bucket, name), undefined);
     assert.deepEqual([await find(podKind, "web"), await contents()], [undefined, []]);
     assert.deepEqual([workflow.driver.buckets.size, workflow.driver.accounts.size], [0, 0]);
   });

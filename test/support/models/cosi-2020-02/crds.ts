@@ -11,6 +11,6 @@ export const model202002 = modelNameOf(group);
 export const kinds = kindsOf(group);
 
 /** Installs the three kinds, once per cluster. */
-export async function installCrds202002({ target }: Cluster): Promise<void> {
-  await definitions.create({ kubernetes: target, model: model202002, owner });
+export async function installCrds202002({ target }: Cluster, apiGroup = group): Promise<void> {
+  await definitions.create({ kubernetes: target, model: modelNameOf(apiGroup), owner });
 }

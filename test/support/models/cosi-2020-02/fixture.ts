@@ -1,39 +1,54 @@
 import assert from "node:assert/strict";
-import { contentNameOf } from "../../../../provider/models/cosi-2020-02/content-state";
-import { isRecord } from "../../../../provider/util/values";
 import {
   secretKind,
   type KubernetesKind,
-  type ObjectReference,
+  type KubernetesObject,
 } from "../../../../provider/kubernetes/object";
+import { contentNameOf } from "../../../../provider/models/cosi-2020-02/content-state";
+import { kindsOf } from "../../../../provider/models/cosi-2020-02/kinds";
 import { readBucket, readContent } from "../../../../provider/models/cosi-2020-02/records";
+import type { BucketCase } from "../../../../provider/models/cosi-2020-02/specs";
+import { readRecord, readStringMap } from "../../../../provider/util/values";
 import { provisioner } from "../../cosi-2020-02";
-import type { ProgramStack } from "../../program-stack";
 import { newNamespace } from "../../kubernetes/shared-cluster";
+import type { ProgramStack } from "../../program-stack";
 import { ModelFixture } from "../model-fixture";
-import { group, installCrds202002, kinds } from "./crds";
+import { group, installCrds202002 } from "./crds";
 import { StoringHandler } from "./storing-handler";
 
 /** The cases that call the driver. */
-export type CalledCase = "greenfield" | "brownfield";
+export type CalledCase = Exclude<BucketCase, "static">;
 
 /** A stack with one Bucket, and its namespaces. */
 export interface BucketStack {
   readonly stack: ProgramStack;
-  readonly bucketCase: CalledCase;
+  readonly bucketCase: BucketCase;
   readonly namespace: string;
   /** The namespace of the source Secret. */
   readonly sourceNamespace: string;
 }
 
-const secretName = "photos-creds";
-/** The bucket that a brownfield class names. */
-const existingBucket = "archive-2019";
+/** Changes to the program of a {@link BucketStack}. */
+interface Edits {
+  /** Arguments of the class. */
+  readonly bucketClass?: object;
+  /** Arguments of the Bucket. */
+  readonly bucket?: object;
+  /** The class is created outside the program, and the Bucket refers to it by name. */
+  readonly isClassExternal?: boolean;
+  /** Whether the Bucket of an external class has a driver. @default true unless the case is static */
+  readonly hasDriver?: boolean;
+}
 
-const classArgs = {
-  greenfield: { releasePolicy: "Delete", parameters: { tier: "gold" } },
-  brownfield: { bucketIdentifier: { bucketName: existingBucket, region: "eu-1" } },
+/** The admin's Secret of a static class, which is in the source namespace. */
+export const adminSecret = {
+  name: "archive-keys",
+  type: "example.com/keys",
+  data: { key: Buffer.from([0, 255, 1, 254]).toString("base64"), user: "YQ==" },
 };
+
+const secretName = "photos-creds";
+const bucketIdentifier = { bucketName: "archive-2019", region: "eu-1" };
 
 const labels = {
   driver: "cosi:Driver::store",
@@ -46,54 +61,90 @@ const labels = {
 
 /** The components of the proposal of 2020-02-27. */
 export class Fixture202002 extends ModelFixture<StoringHandler> {
-  static async start(): Promise<Fixture202002> {
-    return new Fixture202002(await this.startServers(installCrds202002), await new StoringHandler().start());
+  #kinds = kindsOf(group);
+
+  static async start(apiGroup = group): Promise<Fixture202002> {
+    const servers = await this.startServers((cluster) => installCrds202002(cluster, apiGroup));
+    const fixture = new Fixture202002(servers, await new StoringHandler().start());
+    fixture.#kinds = kindsOf(apiGroup);
+    return fixture;
   }
 
   /** A stack in new namespaces, for either a new bucket with policy Delete or an existing bucket. */
-  async stack(bucketCase: CalledCase = "greenfield"): Promise<BucketStack> {
+  async stack(bucketCase: BucketCase = "greenfield", edits: Edits = {}): Promise<BucketStack> {
+    const { client } = this.cluster;
     const namespace = await newNamespace(this.cluster);
     const sourceNamespace = await newNamespace(this.cluster);
-    const program = `
+    const photos = { bucketCase, namespace, sourceNamespace, stack: await this.stackOf("", labels) };
+    if (bucketCase === "static") {
+      const { name, ...fields } = adminSecret;
+      await client.create(secretKind, { metadata: { namespace: sourceNamespace, name }, ...fields });
+    }
+    if (edits.isClassExternal === true) {
+      const { name, ...fields } = classOf(photos, edits);
+      const driver = bucketCase === "static" ? {} : { provisioner };
+      await client.create(this.#kinds.bucketClass, { metadata: { name }, ...driver, ...fields });
+    }
+    this.rewrite(photos, edits);
+    return photos;
+  }
+
+  /** Replaces the stack's program. It declares `Bucket`, `BucketClass` and `bucketClass`, and its last line is the Bucket. */
+  rewrite(photos: BucketStack, edits: Edits): void {
+    const { stack, bucketCase, namespace, sourceNamespace } = photos;
+    const { isClassExternal = false, hasDriver = bucketCase !== "static" } = edits;
+    const driver = hasDriver ? "driver," : "";
+    const declared = `const bucketClass = new BucketClass("gold", { ${driver} ...${JSON.stringify(classOf(photos, edits))} });`;
+    const reference = isClassExternal
+      ? `${driver} bucketClassName: "${className(namespace)}"`
+      : "bucketClass";
+    stack.program = `
       const { Bucket, BucketClass, install } = cosi.cosi20200227;
-      install({ group: "${group}", sourceSecretNamespace: "${sourceNamespace}" });
+      install({ group: "${this.#kinds.group}", sourceSecretNamespace: "${sourceNamespace}" });
       ${this.programHead(namespace, { contract: "cosi-2020-02", driverName: provisioner })}
-      const bucketClass = new BucketClass("gold", {
-        driver, name: "${className(namespace)}", supportedProtocols: ["s3"], ...${JSON.stringify(classArgs[bucketCase])},
-      });
-      new Bucket("photos", { namespace, requestProtocol: "s3", bucketClass, secretName: "${secretName}" });`;
-    return { bucketCase, namespace, sourceNamespace, stack: await this.stackOf(program, labels) };
+      ${isClassExternal ? "" : declared}
+      new Bucket("photos", { namespace, requestProtocol: "s3", ${reference}, ...${JSON.stringify({ secretName, ...edits.bucket })} });`;
+  }
+
+  /** The Bucket's objects in the cluster. `copy` is the workload's Secret. */
+  async objects({ namespace, sourceNamespace }: BucketStack) {
+    const { client } = this.cluster;
+    const bucket = await client.get(this.#kinds.bucket, { namespace, name: "photos" });
+    const uid = bucket?.metadata.uid ?? "";
+    const name = contentNameOf(className(namespace), { uid });
+    return {
+      uid,
+      contentName: name,
+      bucket,
+      content: await client.get(this.#kinds.bucketContent, { name }),
+      source: await client.get(secretKind, { namespace: sourceNamespace, name }),
+      copy: await client.get(secretKind, { namespace, name: secretName }),
+    };
   }
 
   /**
-   * Asserts one bucket that matches the state, one account whose key is in both Secrets, and Bound objects.
+   * Asserts one bucket that matches the state, one account whose key is in both Secrets, and Bound objects. Not for
+   * the static case.
    */
-  async assertBound({ stack, bucketCase, namespace, sourceNamespace }: BucketStack): Promise<void> {
-    const { client } = this.cluster;
-    const created = bucketCase === "greenfield" ? [stack.outputs("bucket")["name"]] : [];
+  async assertBound(photos: BucketStack): Promise<void> {
+    const created = photos.bucketCase === "greenfield" ? [photos.stack.outputs("bucket")["name"]] : [];
     assert.deepEqual([...this.driver.buckets.keys()], created);
     const [account, ...others] = this.driver.accounts.values();
     assert.ok(account !== undefined && others.length === 0, "there is not one account");
-    const bucket = await client.get(kinds.bucket, { namespace, name: "photos" });
+    const { uid, contentName: name, bucket, content, source, copy } = await this.objects(photos);
     assert.ok(bucket !== undefined, "there is no Bucket");
-    const { uid = "" } = bucket.metadata;
-    const name = contentNameOf(className(namespace), { uid });
-    const content = await client.get(kinds.bucketContent, { name });
     assert.ok(content !== undefined, "there is no BucketContent");
     const { phase, isDeleting, bucketRef, secretRef, protocolFields } = readContent(content);
-    const source = { namespace: sourceNamespace, name };
     assert.deepEqual(
-      { phase, isDeleting, uuid: bucketRef["uuid"], secretRef, key: protocolFields["accessKeyId"] },
-      { phase: "Bound", isDeleting: false, uuid: uid, secretRef: source, key: account.accessKeyId },
+      [phase, isDeleting, bucketRef["uuid"], secretRef, protocolFields["accessKeyId"]],
+      ["Bound", false, uid, { namespace: photos.sourceNamespace, name }, account.accessKeyId],
     );
     const reported = readBucket(bucket);
     assert.deepEqual(
       [reported.phase, reported.isDeleting, reported.bucketContentName],
       ["Bound", false, name],
     );
-    for (const reference of [source, { namespace, name: secretName }]) {
-      assert.equal(await this.#keyIn(reference), account.secretKey, reference.name);
-    }
+    for (const secret of [source, copy]) assert.equal(dataOf(secret)["secretKey"], account.secretKey);
   }
 
   /** Asserts that nothing remains in the state, the driver or the cluster. */
@@ -102,21 +153,15 @@ export class Fixture202002 extends ModelFixture<StoringHandler> {
     assert.deepEqual([this.driver.buckets.size, this.driver.accounts.size], [0, 0]);
     const left = await Promise.all([
       ...[namespace, sourceNamespace].map((each) => this.#names(secretKind, each)),
-      this.#names(kinds.bucket, namespace),
-      this.#names(kinds.bucketContent),
+      this.#names(this.#kinds.bucket, namespace),
+      this.#names(this.#kinds.bucketContent),
     ]);
     // The BucketContents of other tests are named after their namespaces.
-    const contentsOfOthers = `${kinds.bucketContent.kind} `;
+    const contentsOfOthers = `${this.#kinds.bucketContent.kind} `;
     assert.deepEqual(
       left.flat().filter((name) => !name.startsWith(contentsOfOthers) || name.includes(namespace)),
       [],
     );
-  }
-
-  async #keyIn(reference: ObjectReference): Promise<string> {
-    const secret = await this.cluster.client.get(secretKind, reference);
-    const data = isRecord(secret?.["data"]) ? secret["data"] : {};
-    return Buffer.from(String(data["secretKey"]), "base64").toString();
   }
 
   async #names(kind: KubernetesKind, namespace?: string): Promise<string[]> {
@@ -127,6 +172,30 @@ export class Fixture202002 extends ModelFixture<StoringHandler> {
 }
 
 /** Includes the namespace, so that the names of the class's BucketContents do too. */
-function className(namespace: string): string {
+export function className(namespace: string): string {
   return `gold-${namespace}`;
+}
+
+function classOf({ bucketCase, namespace, sourceNamespace }: BucketStack, edits: Edits) {
+  const ofCase = {
+    greenfield: { releasePolicy: "Delete", parameters: { tier: "gold" } },
+    brownfield: { bucketIdentifier },
+    static: { bucketIdentifier, secretRef: { namespace: sourceNamespace, name: adminSecret.name } },
+  };
+  return {
+    name: className(namespace),
+    supportedProtocols: ["s3"],
+    ...ofCase[bucketCase],
+    ...edits.bucketClass,
+  };
+}
+
+export const specOf = (object: KubernetesObject | undefined) => readRecord(object?.["spec"]);
+
+export const statusOf = (object: KubernetesObject | undefined) => readRecord(object?.["status"]);
+
+/** The decoded data of a Secret. */
+export function dataOf(secret: KubernetesObject | undefined): Record<string, string> {
+  const entries = Object.entries(readStringMap(secret?.["data"]));
+  return Object.fromEntries(entries.map(([key, value]) => [key, Buffer.from(value, "base64").toString()]));
 }
