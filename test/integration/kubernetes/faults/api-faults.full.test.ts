@@ -49,7 +49,7 @@ type Depth = "order" | "writes" | "all";
 
 interface Model<Case extends string, Stack extends Deployed> {
   readonly name: string;
-  readonly start: () => Promise<Fixture<Case, Stack>>;
+  readonly start: () => Promise<Fixture<NoInfer<Case>, Stack>>;
   readonly cases: readonly (readonly [Case, Depth])[];
   readonly hasUpdate?: true;
   /**
