@@ -265,6 +265,12 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging declare-drivers; staging add slot=a app; staging add slot=b unprotected delete=emptying; staging up-once
     staging start-pods of=a kind=plain stalls; staging wait hours=25; staging up-without-store store=first
     staging change-driver slot=b to=other; staging change-trigger of=a; staging import-state age=1`,
+  "a rebuild that gives a class's expiry to a new bucket, and not to a retained one": `minio minio
+    staging add-claim slot=a delete=emptying; staging add-claim slot=b delete=by-class; staging toggle-policy slot=b
+    staging rebuild at=1 class=expires`,
+  "a new parent of a claim whose Secret also reads another bucket": `minio minio
+    staging add-claim slot=a unprotected; staging add-claim slot=b access=ro delete=emptying; staging also-read slot=b of=a
+    staging up; staging wrap slot=b; staging up-replace slot=a`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

@@ -1,7 +1,7 @@
 import { knownFaults, knownLimits } from "./known-faults";
 import { declaredSettings } from "./program";
 import { isResetByRevert } from "./replacements";
-import { hazardsOf } from "./settings";
+import { hazardsOf, parameters, type Setting } from "./settings";
 import {
   declarationsFor,
   hasMoved,
@@ -13,6 +13,8 @@ import {
   type Address,
   type Run,
 } from "./world";
+
+const classExpiry: Setting = parameters["expire-prefix"];
 
 /** What must hold when a run follows a failed one. Each yields its violations. */
 export const recoveryInvariants: Readonly<Record<string, (run: Run) => Iterable<string>>> = {
@@ -122,8 +124,10 @@ export function recordHazards(run: Run): void {
 
 function declaredHazards({ stack, command, stateAfter }: Run, address: Address): string[] {
   if (command.command === "destroy") return [];
+  // The expiry of a class applies to the buckets that were created after it.
+  const isNew = stack.program.classExpiry?.spares.includes(address) === false;
   return declarationsFor(address, [stack.program], stateAfter)
-    .flatMap(declaredSettings)
+    .flatMap((bucket) => [...declaredSettings(bucket), ...(isNew && bucket.isClaim ? [classExpiry] : [])])
     .flatMap(({ exposes, expires = [] }) => [
       ...(exposes ? ["public access"] : []),
       ...expires.map((object) => `the expiry of ${object}`),

@@ -384,7 +384,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   },
 
   "an application would move to another bucket": {
-    error: /\[DataLeftBehind\]|\[DataProtected\] .* takes its place/,
+    error: /\[DataLeftBehind\]|\[DataProtected\] .* (takes its place|is new\.)/,
     applies: mayLeaveData,
   },
 
