@@ -29,7 +29,8 @@ async function refresh(
   state: ControlledOutputs,
   error: Error = upgraded,
 ) {
-  const { ctx, warnings } = movedCluster(objects);
+  const { ctx, client, warnings } = movedCluster(objects);
+  Object.assign(client, { watch: () => [access(accepted)] });
   const keep = (id: string, props: ControlledOutputs) => ({ id, props });
   const read = (id: string, props: ControlledOutputs) =>
     props.servedVersion === undefined ? Promise.reject(error) : Promise.resolve(keep(id, props));
@@ -68,14 +69,14 @@ describe("the refresh after a move to v1alpha2", () => {
       type: "Provisioned",
       status: "False",
       reason: "ResourcesInvalid",
-      message: "mode is disallowed.",
+      message: "spec.mode is disallowed.",
     };
     const impatient = { ...oldAccess, timeoutSeconds: 0 };
     for (const [status, cause] of [
-      [{ accountID: "account" }, "controller has not accepted it"],
+      [{ accountID: "account" }, "controller has not accepted it. Its class must exist"],
       [
         { accountID: "account", conditions: [rejected] },
-        "It reports ResourcesInvalid: mode is disallowed. Ask",
+        "It reports ResourcesInvalid: spec.mode is disallowed. Ask",
       ],
       [{ driverName: "driver" }, "status.accountID is not"],
       [{ ...accepted, accountID: "other" }, "status.accountID is not"],
@@ -85,6 +86,11 @@ describe("the refresh after a move to v1alpha2", () => {
         errorWith("ObjectConflict", "shop/web could not revoke", cause, "step 3"),
       );
     }
+  });
+
+  it("waits for a controller that has not accepted the access yet", async () => {
+    const objects = { ...moved, "BucketAccess web": access({ accountID: "account" }) };
+    assert.equal((await refresh(objects, oldAccess)).id, "new-access");
   });
 
   it("accepts any account if the state has none", async () => {
