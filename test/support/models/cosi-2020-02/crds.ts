@@ -6,8 +6,6 @@ import { customResourceDefinitionsProvider as definitions } from "../../provider
 /** A separate group, because the test server has the 2020-07-08 CRDs in the group that both proposals use. */
 export const group = "february.cosi.io";
 
-/** API model of the proposal of 2020-02-27 in that group. */
-export const model202002 = modelNameOf(group);
 export const kinds = kindsOf(group);
 
 /** Installs the three kinds, once per cluster. */

@@ -16,9 +16,6 @@ import { ModelFixture } from "../model-fixture";
 import { group, installCrds202002 } from "./crds";
 import { StoringHandler } from "./storing-handler";
 
-/** The cases that call the driver. */
-export type CalledCase = Exclude<BucketCase, "static">;
-
 /** A stack with one Bucket, and its namespaces. */
 export interface BucketStack {
   readonly stack: ProgramStack;

@@ -57,9 +57,4 @@ const driver = new cosi.Driver("store", {
 });
 `;
   }
-
-  /** Creates another namespace. */
-  otherNamespace(): Promise<string> {
-    return newNamespace(this.cluster);
-  }
 }

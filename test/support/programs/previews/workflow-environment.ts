@@ -6,14 +6,10 @@ import type { PreviewEnvironment } from "./golden-previews";
 export class WorkflowEnvironment<
   Flow extends RecordedWorkflow<RecordingDriver & { rpcs(): readonly Rpc[] }>,
 > implements PreviewEnvironment {
-  /** @param more Maps additional namespaces to placeholders. */
-  constructor(
-    readonly flow: Flow,
-    private readonly more: Readonly<Record<string, string>> = {},
-  ) {}
+  constructor(readonly flow: Flow) {}
 
   get names(): Readonly<Record<string, string>> {
-    return { ...this.more, [this.flow.namespace]: "shop", [this.flow.kubeconfigPath]: "/etc/kubeconfig" };
+    return { [this.flow.namespace]: "shop", [this.flow.kubeconfigPath]: "/etc/kubeconfig" };
   }
 
   stack(source: string): ReturnType<Flow["stack"]> {
