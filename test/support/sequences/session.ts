@@ -496,6 +496,7 @@ export class Session {
         each.store,
         hasRoles(each),
         hasClaims(each),
+        bucketIn(each, target)?.ownClass !== undefined,
         each.database?.name,
         each.buckets.some(({ usesOtherDriver }) => usesOtherDriver),
         each.buckets.some(({ name }) => name !== logicalName(name)),
