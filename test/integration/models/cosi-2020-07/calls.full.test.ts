@@ -46,14 +46,16 @@ describe("driver requests and responses (COSI proposal of 2020-07-08)", function
     return driver.calls().map(({ request }) => Object.fromEntries(request.secrets));
   }
 
-  it("sends the contract's fields and ownership metadata, but no cluster data or credentials [K07-006] [K07-115]", async () => {
+  it("sends only the contract's fields, the ownership metadata and the origin, and no credentials [K07-006] [K07-115]", async () => {
     assert.deepEqual(await secretsOf({}), [{}, {}, {}, {}]);
     const known = ["user-agent", "pulumi-cosi-owner", "pulumi-cosi-call", "pulumi-cosi-expected-owners-bin"];
     for (const call of driver.fake.calls) {
       assertOpaqueOwners(call);
       const { "pulumi-cosi-origin": origin, ...others } = call.metadata;
-      if (origin !== undefined)
-        assert.match(String(origin), /^project=program\/stack=stack-\d+\/name=(photos|web)$/);
+      const form = new RegExp(
+        `^project=program/stack=stack-\\d+/namespace=${tenant.namespace}/name=(photos|web)$`,
+      );
+      if (origin !== undefined) assert.match(origin as string, form);
       assert.deepEqual(
         Object.keys(others).filter((key) => !known.includes(key)),
         [],
