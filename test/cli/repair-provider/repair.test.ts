@@ -82,6 +82,20 @@ describe("repair-provider", () => {
       assert.deepEqual(repaired([...first, ...old]), [...first, ...unreached("p::new", "q::old")]);
     });
 
+    it("repairs nothing if only a resource of another kind has switched", () => {
+      const switched = [
+        object("job", "shop/job", "p::new"),
+        former,
+        object("job", "shop/job", "q::old", pending),
+      ];
+      assert.equal(repaired([current, ...switched]), null);
+    });
+
+    it("repairs nothing if the state lacks the former provider, or the present one", () => {
+      assert.equal(repaired([current, namespace("p::new"), ...old]), null);
+      assert.equal(repaired([namespace("p::new"), former, ...old]), null);
+    });
+
     it("repairs nothing for a Namespace that has switched to a third provider", () => {
       assert.equal(repaired([current, provider("r", "new"), namespace("r::new"), former, ...old]), null);
     });

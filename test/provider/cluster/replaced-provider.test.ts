@@ -260,6 +260,16 @@ describe("the namespace of a Kubernetes provider", () => {
         }),
       repairsDefault,
     ],
+    [
+      "a switch from a named provider to the default one",
+      () => renamed("new", { found: { urn: ofVersion("25") } }),
+      /cluster a clusterIdentifier, .* set the same kubernetes:clusterIdentifier/,
+    ],
+    [
+      "the update of a new name, whose kubeconfig is unknown",
+      () => ({ id: "second", settings: { kubeconfig: unknown() }, ...renamed("applied") }),
+      passes,
+    ],
     ["the preview of a revert", () => ({ settings: reverted, namespace: { delete: true } }), needsRepair],
   ];
   for (const [title, run, expected] of rows) {
