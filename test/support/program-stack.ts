@@ -80,6 +80,11 @@ export class ProgramStack {
     this.engine.entries = this.engine.entries.filter((entry) => entry.urn !== urn);
   }
 
+  /** Edits the state between runs. Unlike {@link state}, the list has every entry of a replaced resource. */
+  editState(edit: (entries: Entry[]) => Entry[]): void {
+    this.engine.entries = edit(this.engine.entries);
+  }
+
   /** Exports the state, also in the middle of a run. @returns A function that imports it between runs. */
   backUp(): () => void {
     const { entries } = this.engine;

@@ -1,270 +1,400 @@
 import assert from "node:assert/strict";
 import { status } from "@grpc/grpc-js";
 import { changeMetadata } from "../../../provider/kubernetes/metadata";
-import { secretKind } from "../../../provider/kubernetes/object";
 import { accountsChange, accountsOf } from "../../../provider/lifecycle/account-record";
-import type { AccessObjects } from "../../../provider/lifecycle/model";
 import { bucketAccessKind, finalizers } from "../../../provider/models/objectstorage-v1alpha1/kinds";
 import { accessLifecycle } from "../../../provider/resources/model-registry";
-import { failedResource, printed, wire, type Properties } from "../../support/lifecycle";
-import { beginRun, ctx } from "../../support/run";
-import { lifecycles, Steps, type AccessSteps } from "../../support/models/objectstorage/steps";
-import { Workflow } from "../../support/models/objectstorage/workflow";
-import { finalizersOf, statusOf } from "../../support/models/objectstorage/objects";
+import type { CallStage } from "../../support/call-script";
+import { answers, s3Secrets } from "../../support/cosi-v1alpha1";
+import { withEnvironment } from "../../support/environment";
+import { errorWith } from "../../support/errors";
+import type { Answer } from "../../support/fake-driver";
+import { newNamespace } from "../../support/kubernetes/shared-cluster";
+import { Lifecycle, type Properties } from "../../support/lifecycle";
+import {
+  assertFailed,
+  EditableClaim,
+  untilSecret,
+  urnEnds,
+  withoutRetries,
+} from "../../support/models/objectstorage/editable-claim";
+import { ObjectStorageFixture } from "../../support/models/objectstorage/fixture";
+import { accessTo, claimedBucket, finalizersOf } from "../../support/models/objectstorage/objects";
+import type { DriverCall } from "../../support/models/objectstorage/storing-driver";
+import { assertSucceeded, type RunOptions, type RunResult } from "../../support/program-stack";
+import { bucketAccessProvider } from "../../support/providers";
+import { beginRun, closeConnections, ctx } from "../../support/run";
 
-const { access: accesses, secret: secrets } = lifecycles;
-const denied = { code: status.PERMISSION_DENIED, message: "quota" };
+const denied = { code: status.PERMISSION_DENIED, message: "not yours" };
+const down = { code: status.UNAVAILABLE, message: "down" };
+const gone = { code: status.NOT_FOUND, message: "no such account" };
 
-describe("an interrupted rotation, step by step, on a real API server", function () {
-  this.timeout(120_000);
-  let flow: Workflow;
-  let steps: Steps;
-  let asked: AccessSteps;
+/** Stops a run before it deletes an entry of the access. */
+const untilDelete = (at = 1): RunOptions => ({ stepFault: { at, file: "bucket-access/", on: "delete" } });
+
+describe("an interrupted rotation, on a real API server with a simulated engine", () => {
+  let fixture: ObjectStorageFixture;
+  let claim: EditableClaim;
   /** Outputs of the access before its rotation. */
   let old: Properties;
-  let secret: Properties;
-  let count = 0;
 
   before(async () => {
-    flow = await Workflow.start();
-    steps = new Steps(flow);
-    await steps.classes();
+    fixture = await ObjectStorageFixture.start();
+    fixture.driver.mintsKeyPerGrant = true;
   });
-  after(() => flow.stop());
-
-  beforeEach(async () => {
-    beginRun();
-    flow.driver.mintsKeyPerGrant = true;
-    flow.driver.accounts.clear();
-    count += 1;
-    const claimed = await steps.claim(`disturbed-${count}`);
-    const created = (await lifecycles.bucket.create(claimed.inputs)).outputs;
-    const driver = { ...wire(created["driver"]), retryBudgetSeconds: 0.5 };
-    asked = await steps.access(`disturbed-${count}-rw`, claimed, { ...created, driver });
-    old = (await accesses.create(inputs(1))).outputs;
-    secret = (await secrets.create(ofSecret(old))).outputs;
-    flow.driver.forget();
+  after(async () => {
+    await closeConnections();
+    await fixture.stop();
   });
 
-  const inputs = (trigger: number): Properties => ({ ...asked.inputs, rotation: { trigger } });
-  /** Inputs of the Secret with the keys of an access. */
-  const ofSecret = ({ accessSecretKey }: Properties): Properties => ({
-    ...asked.secret,
-    data: { key: String(accessSecretKey) },
-  });
-  /** Runs the program again, up to the point where the engine chooses a step. */
-  const nextRun = async (state: Properties, trigger: number) => {
-    beginRun();
-    return accesses.diff(state, (await accesses.check(state, inputs(trigger))).inputs);
-  };
-  /** An `up` for an access in the state, with or without a refresh. */
-  const upWith = async (state: Properties, trigger: number): Promise<Properties> =>
-    (await nextRun(state, trigger)).changes === true ? accesses.update(state, inputs(trigger)) : state;
-  const refreshed = async (state: Properties) => {
-    beginRun();
-    return (await accesses.read(state)).outputs;
-  };
-  /** A grant that takes effect but loses its response. The entry is kept in the state. */
-  const failedGrant = async (trigger: number): Promise<Properties> => {
-    const back = flow.driver.on("done", () => Promise.resolve({ code: status.UNAVAILABLE, message: "down" }));
-    const failed = await failedResource(accesses.create(inputs(trigger)));
-    back();
-    return wire(failed.properties);
-  };
-  const live = () => [...flow.driver.accounts.keys()];
-  const records = async () => {
-    const found = await flow.cluster.client.get(bucketAccessKind, asked.access);
-    return found === undefined ? [] : accountsOf(found);
-  };
-  const statusNow = () => statusOf(flow.cluster, bucketAccessKind, asked.access);
-  const finalizersNow = () => finalizersOf(flow.cluster, bucketAccessKind, asked.access);
-  /** Asserts that the Secret's keys work. */
-  const secretWorks = async (): Promise<void> => {
-    const reference = { namespace: asked.access.namespace, name: String(asked.secret["name"]) };
-    const found = await flow.cluster.client.get(secretKind, reference);
-    const key = Buffer.from(String(wire(found?.["data"])["key"]), "base64").toString();
-    const keys = [old, ...created].filter(({ accountId }) => live().includes(String(accountId)));
-    assert.ok(keys.map(({ accessSecretKey }) => accessSecretKey).includes(key), "the Secret's key is alive");
-  };
-  let created: Properties[];
-  beforeEach(() => {
-    created = [];
-  });
-  const rotate = async (from: Properties, trigger: number): Promise<Properties> => {
-    assert.deepEqual((await nextRun(from, trigger)).replaces, ["rotation"]);
-    const { outputs } = await accesses.create(inputs(trigger));
-    created.push(outputs);
-    return outputs;
-  };
+  async function deploy(access: object = {}): Promise<void> {
+    fixture.reset();
+    claim = await EditableClaim.deploy(fixture, {
+      driver: withoutRetries,
+      access: { rotation: { trigger: 1 }, ...access },
+    });
+    old = claim.stack.outputs("access");
+    fixture.driver.forget();
+  }
 
-  it("does not revoke an account whose keys are still in the Secret, as with --target", async () => {
-    await rotate(old, 2);
-    await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
-    await secretWorks();
-    secret = await secrets.update(secret, ofSecret(created[0] ?? {}));
-    await accesses.delete(old);
-    await secretWorks();
-  });
+  const setTrigger = (trigger: number, more: object = {}) =>
+    claim.edit({ access: { rotation: { trigger }, ...more } });
+  const live = () => [...fixture.driver.accounts.keys()];
+  const recorded = async () =>
+    accountsOf(await claim.get("access")).map(({ account, state }) => [account, state]);
 
-  it("does not revoke the account in use while its replacement is pending, even in a run that requests no grant", async () => {
-    await nextRun(old, 2);
-    const failed = await failedGrant(2);
-    beginRun();
-    await assert.rejects(accesses.delete(old), /\[SecretNotRotated\]/);
-    await secretWorks();
-    assert.equal(await statusNow().then((told) => wire(told)["accessGranted"]), true);
-    beginRun();
-    await secrets.delete(secret);
-    await accesses.delete(old);
-    await accesses.delete(failed);
+  /** Replaces the driver's responses to an RPC during one run. At the stage `done`, the call takes effect. */
+  async function responding(
+    stage: CallStage,
+    rpc: DriverCall["rpc"],
+    answer: Answer,
+    run = () => claim.stack.up(),
+  ): Promise<RunResult> {
+    const stop = fixture.driver.on(stage, (call) => Promise.resolve(call.rpc === rpc ? answer : undefined));
+    return run().finally(stop);
+  }
+
+  /** Rotates until an injected fault stops the run. @returns The new account. */
+  async function rotate(trigger: number, until: RunOptions, more?: object): Promise<string> {
+    assert.match((await setTrigger(trigger, more).stack.up(until)).message, /the injected fault/);
+    return live().at(-1) ?? "";
+  }
+
+  /** Rotates with a grant that takes effect but loses its response. The state keeps the failed entry. */
+  async function loseResponse(): Promise<void> {
+    setTrigger(2);
+    assertFailed(await responding("done", "grant", down), "DriverCallFailed", "UNAVAILABLE");
+  }
+
+  /** Discards what an action writes to the state, as a kill does. */
+  async function unsaved<Result>(action: () => Promise<Result>): Promise<Result> {
+    const restore = claim.stack.backUp();
+    return action().finally(restore);
+  }
+
+  /** A destroy deletes the entries of one resource in any order. */
+  async function destroyFirst(first: "old" | "new"): Promise<void> {
+    claim.stack.editState((entries) => {
+      const [fresh, replaced, ...others] = entries.filter(({ urn }) => urn.endsWith(urnEnds.access));
+      assert.ok(fresh !== undefined && replaced?.isPendingDelete === true && others.length === 0);
+      if (first === "old") return entries;
+      return entries.map((entry) => (entry === fresh ? replaced : entry === replaced ? fresh : entry));
+    });
+    await destroyAll();
+  }
+
+  async function destroyAll(): Promise<void> {
+    await claim.destroy();
     assert.deepEqual(live(), []);
-    assert.deepEqual(await finalizersNow(), []);
-  });
+  }
 
-  it("revokes the account when another change deletes it first, despite an earlier lost rotation", async () => {
-    await nextRun(old, 2);
-    await failedGrant(2);
-    beginRun();
-    const changed = { ...inputs(1), protocol: "S3" };
-    const diff = await accesses.diff(old, (await accesses.check(old, changed)).inputs);
-    assert.deepEqual(diff.replaces, ["protocol"]);
-    await accesses.delete(old);
-    assert.ok(!live().includes(String(old["accountId"])));
-  });
+  async function assertSecretWorks(): Promise<void> {
+    assert.ok(fixture.driver.liveKeys().includes(await claim.keyInSecret()), "the Secret's key is revoked");
+  }
 
-  it("publishes no revoked key if a destroy is interrupted after the old entry, with or without a refresh before the up", async () => {
-    const fresh = await rotate(old, 2);
-    secret = await secrets.update(secret, ofSecret(fresh));
-    beginRun();
-    await secrets.delete(secret);
-    await accesses.delete(old);
-    await upWith(fresh, 2);
-    await assert.rejects(secrets.create(ofSecret(fresh)), /\[CredentialsRevoked\].*`pulumi up --refresh`/);
-    const anew = await upWith(await refreshed(fresh), 2);
-    created.push(anew);
-    await secrets.create(ofSecret(anew));
-    await secretWorks();
-  });
+  async function assertInUse(accountID: unknown): Promise<void> {
+    assert.deepEqual(await claim.status("access"), { accountID, accessGranted: true });
+    await assertSecretWorks();
+  }
 
-  it("keeps the account in use with --replace, which skips the diff, even if the grant is rejected", async () => {
-    beginRun();
-    await accesses.check(old, inputs(1));
-    flow.driver.reject("grant", denied);
-    await assert.rejects(accesses.create(inputs(1)), /quota/);
-    assert.deepEqual(flow.driver.rpcs(), ["grant"]);
-    await secretWorks();
-    assert.equal((await upWith(await refreshed(old), 1))["accountId"], old["accountId"]);
-    await secretWorks();
-    assert.deepEqual(
-      (await records()).map(({ account, state }) => [account, state]),
-      [[old["accountId"], "active"]],
-    );
-  });
+  /** Asserts that the Secret has the only key. */
+  async function assertOnly(accountID: unknown): Promise<void> {
+    assert.deepEqual([live(), fixture.driver.liveKeys().length], [[accountID], 1]);
+    await assertInUse(accountID);
+  }
 
-  it("keeps the account in use when deleting one whose grant failed before a newer trigger", async () => {
-    await nextRun(old, 2);
-    const failed = await failedGrant(2);
-    const fresh = await rotate(failed, 3);
-    secret = await secrets.update(secret, ofSecret(fresh));
-    await accesses.delete(old);
-    const back = flow.driver.on("received", ({ rpc }) =>
-      Promise.resolve(rpc === "revoke" ? { code: status.UNAVAILABLE, message: "down" } : undefined),
-    );
-    await assert.rejects(accesses.delete(failed));
-    back();
-    flow.driver.forget();
-    await upWith(await refreshed(fresh), 3);
-    assert.deepEqual(flow.driver.rpcs(), []);
-    await accesses.delete(failed);
-    assert.deepEqual(live(), [fresh["accountId"]]);
-    assert.deepEqual(await statusNow(), { accountID: fresh["accountId"], accessGranted: true });
-  });
+  describe("from a granted account", () => {
+    beforeEach(() => deploy());
 
-  it("keeps the account in use when deletions that the state did not record are repeated", async () => {
-    const second = await rotate(old, 2);
-    const third = await rotate(second, 3);
-    secret = await secrets.update(secret, ofSecret(third));
-    for (let run = 0; run < 2; run += 1) {
-      beginRun();
-      if (run === 1) {
-        const gone = { code: status.NOT_FOUND, message: "gone" };
-        flow.driver.reject("revoke", gone, gone);
-      }
-      await printed(async () => {
-        await accesses.delete(old);
-        await accesses.delete(second);
+    it("records both accounts with timestamps, and revokes the old one after the Secret has the new key", async () => {
+      assert.deepEqual(await recorded(), [[old["accountId"], "active"]]);
+      let beforeRevoke: unknown;
+      const stop = fixture.driver.on("received", async ({ rpc }) => {
+        if (rpc === "revoke") beforeRevoke = [await recorded(), live().length, await claim.keyInSecret()];
+        return undefined;
       });
-      assert.deepEqual(live(), [third["accountId"]]);
-      assert.deepEqual(await statusNow(), { accountID: third["accountId"], accessGranted: true });
-    }
-  });
+      await setTrigger(2).up().finally(stop);
+      const { accountId, accessKeyId } = claim.stack.outputs("access");
+      const both = [
+        [old["accountId"], "retiring"],
+        [accountId, "active"],
+      ];
+      assert.deepEqual(beforeRevoke, [both, 2, accessKeyId]);
+      assert.deepEqual(fixture.driver.rpcs(), ["grant", "revoke"]);
+      await assertOnly(accountId);
+      const accounts = accountsOf(await claim.get("access"));
+      assert.deepEqual(accounts.map(({ state }) => state).sort(), ["active", "revoked"]);
+      for (const { since } of accounts) assert.ok(Date.parse(since) <= Date.now());
+      assert.deepEqual(await claim.finalizers("access"), [finalizers.access]);
+      assertSucceeded(await claim.stack.refresh());
+      assert.equal(claim.stack.outputs("access")["drift"], undefined);
+      await destroyAll();
+    });
 
-  it("leaves nothing after destroy if the old entry was removed from the state or deleted first", async () => {
-    for (const way of ["pulumi state delete", "deleteBeforeReplace"]) {
-      await nextRun(old, 2);
-      if (way === "deleteBeforeReplace") {
-        await secrets.delete(secret);
-        await accesses.delete(old);
+    it("converges on one account if killed between the grant and the state write, and the old one works until then", async () => {
+      await unsaved(() => rotate(2, untilSecret));
+      const [, lost] = fixture.driver.liveKeys();
+      const fresh = await rotate(2, untilSecret);
+      await assertSecretWorks();
+      await claim.up();
+      await assertOnly(fresh);
+      assert.notEqual(await claim.keyInSecret(), lost);
+    });
+
+    it("leaves nothing after destroy if killed before the grant", async () => {
+      setTrigger(2);
+      assertFailed(await unsaved(() => responding("received", "grant", down)), "DriverCallFailed");
+      await destroyAll();
+    });
+
+    it("leaves nothing after destroy if killed after the grant", async () => {
+      await unsaved(() => rotate(2, untilSecret));
+      await destroyAll();
+    });
+
+    it("is undone by a refresh and an up if it was killed and the trigger is reverted", async () => {
+      const lost = await unsaved(() => rotate(2, untilSecret));
+      assertSucceeded(await claim.stack.refresh());
+      assert.match(String(claim.stack.outputs("access")["drift"]), /status\.accountID is/);
+      await setTrigger(1).up();
+      await assertOnly(old["accountId"]);
+      assert.equal(claim.stack.outputs("access")["checksum"], old["checksum"]);
+      assert.deepEqual(await recorded(), [
+        [lost, "revoked"],
+        [old["accountId"], "active"],
+      ]);
+    });
+
+    it("keeps the old account working if the new grant is rejected or its outcome is unknown", async () => {
+      setTrigger(2);
+      assertFailed(await responding("received", "grant", denied), "DriverCallFailed", "not yours");
+      assert.deepEqual(await recorded(), [[old["accountId"], "active"]]);
+      await assertOnly(old["accountId"]);
+      assert.deepEqual(await claim.finalizers("access"), [finalizers.access]);
+
+      assertFailed(await responding("received", "grant", down), "DriverCallFailed", "UNAVAILABLE");
+      await assertOnly(old["accountId"]);
+      fixture.driver.forget();
+      await claim.up();
+      assert.deepEqual(fixture.driver.rpcs(), ["grant", "revoke"]);
+      await assertOnly(claim.stack.outputs("access")["accountId"]);
+    });
+
+    it("retries a rejected revoke, and treats a killed run's revoke as complete", async () => {
+      setTrigger(2);
+      assertFailed(await responding("received", "revoke", denied), "DriverCallFailed", "not yours");
+      assertFailed(await responding("received", "revoke", gone), "RevokeNotFound", "no such account");
+      await unsaved(() => claim.up());
+      assertSucceeded(await responding("received", "revoke", gone));
+      await assertOnly(claim.stack.outputs("access")["accountId"]);
+    });
+
+    for (const first of ["old", "new"] as const) {
+      it(`leaves nothing if it is unfinished and a destroy deletes the ${first} entry first`, async () => {
+        await rotate(2, untilSecret);
+        await destroyFirst(first);
+      });
+    }
+
+    it("keeps a new account that has the old key until the access is deleted", async () => {
+      const oldKey = {
+        accessKeyID: String(old["accessKeyId"]),
+        accessSecretKey: String(old["accessSecretKey"]),
+      };
+      const stop = fixture.driver.on("done", ({ rpc, request }) =>
+        Promise.resolve(
+          rpc === "grant" ? answers.granted(request.name, { ...s3Secrets(), ...oldKey }) : undefined,
+        ),
+      );
+      const attempts = [await setTrigger(2).stack.up(), await claim.stack.up()];
+      stop();
+      for (const attempt of attempts) assertFailed(attempt, "KeyStillValid");
+      await setTrigger(1).up({ refresh: true });
+      assert.equal(live().length, 2);
+      await assertInUse(old["accountId"]);
+      await destroyAll();
+    });
+
+    describe("with a --target that skips the Secret", () => {
+      // The simulated engine always includes the dependents of a target.
+      async function assertOldEntryIsKept(): Promise<void> {
+        beginRun();
+        await assert.rejects(
+          withEnvironment({ KUBECONFIG: fixture.api.kubeconfig }, () =>
+            new Lifecycle(bucketAccessProvider).delete(old),
+          ),
+          errorWith("SecretNotRotated"),
+        );
+        await assertSecretWorks();
       }
-      const fresh = (await accesses.create(inputs(2))).outputs;
-      secret = (await secrets.create(ofSecret(fresh))).outputs;
-      beginRun();
-      await secrets.delete(secret);
-      await accesses.delete(fresh);
-      assert.deepEqual(live(), [], way);
-      assert.deepEqual(await finalizersNow(), [], way);
-      beginRun();
-      old = (await accesses.create(inputs(1))).outputs;
-      secret = (await secrets.create(ofSecret(old))).outputs;
+
+      it("does not revoke the old account until the Secret has the new key", async () => {
+        const fresh = await rotate(2, untilSecret);
+        await assertOldEntryIsKept();
+        await claim.up();
+        await assertOnly(fresh);
+      });
+
+      it("does not revoke the old account while the new grant is pending", async () => {
+        await loseResponse();
+        await assertOldEntryIsKept();
+        await assertInUse(old["accountId"]);
+        await destroyFirst("old");
+      });
+    });
+
+    it("revokes the account when another change deletes it first, despite an earlier lost rotation", async () => {
+      await unsaved(loseResponse);
+      await setTrigger(1, { protocol: "S3" }).up();
+      await assertOnly(`ba-${await claim.uid("access")}`);
+    });
+
+    it("publishes no revoked key if a destroy is interrupted after the old entry, with or without a refresh before the up", async () => {
+      await rotate(2, untilDelete());
+      assert.match((await claim.stack.destroy(untilDelete(2))).message, /the injected fault/);
+      assertFailed(await claim.stack.up(), "CredentialsRevoked", /`pulumi up --refresh/);
+      await claim.up({ refresh: true });
+      await assertSecretWorks();
+    });
+
+    it("keeps the account in use with a replacementTrigger, which skips the diff, even if the grant is rejected", async () => {
+      const { program } = claim.stack;
+      const upWith = (replacementTrigger: number, options?: RunOptions) => {
+        claim.stack.program = `pulumi.runtime.registerStackTransformation(({ type, props, opts }) =>
+          type.endsWith("/cosi:BucketAccess") ? { props, opts: { ...opts, replacementTrigger: ${replacementTrigger} } } : undefined);
+          ${program}`;
+        return claim.stack.up(options);
+      };
+      assertSucceeded(await upWith(1));
+      const result = await responding("received", "grant", denied, () => upWith(2));
+      assertFailed(result, "DriverCallFailed", "not yours");
+      assert.deepEqual(fixture.driver.rpcs(), ["grant"]);
+      await assertSecretWorks();
+      assertSucceeded(await upWith(1, { refresh: true }));
+      await assertOnly(old["accountId"]);
+      assert.deepEqual(await recorded(), [[old["accountId"], "active"]]);
+    });
+
+    it("grants again if a --replace, which ends the key first, is repeated after a rejected grant", async () => {
+      const replace = () => claim.stack.up({ replace: urnEnds.access });
+      const result = await responding("received", "grant", denied, replace);
+      assertFailed(result, "DriverCallFailed", "not yours");
+      assert.deepEqual(fixture.driver.rpcs(), ["revoke", "grant"]);
+      assertSucceeded(await replace());
+      await assertOnly(old["accountId"]);
+    });
+
+    it("keeps the account in use when deleting one whose grant failed before a newer trigger", async () => {
+      await loseResponse();
+      const fresh = await rotate(3, untilDelete());
+      const stop = fixture.driver.on("received", ({ rpc, request }) =>
+        Promise.resolve(rpc === "revoke" && request.accountId !== old["accountId"] ? down : undefined),
+      );
+      assertFailed(await claim.stack.up().finally(stop), "DriverCallFailed", "UNAVAILABLE");
+      fixture.driver.forget();
+      await rotate(3, { refresh: true, ...untilDelete() });
+      assert.deepEqual(fixture.driver.rpcs(), []);
+      await claim.up();
+      await assertOnly(fresh);
+    });
+
+    it("keeps the account in use when deletions that the state did not record are repeated", async () => {
+      await rotate(2, untilSecret);
+      const third = await rotate(3, untilDelete());
+      await unsaved(() => claim.up());
+      await assertOnly(third);
+      assertSucceeded(await responding("received", "revoke", gone));
+      await assertOnly(third);
+    });
+
+    it("leaves nothing after destroy if the old entry was removed from the state", async () => {
+      await rotate(2, untilDelete());
+      claim.stack.editState((entries) => entries.filter(({ isPendingDelete }) => isPendingDelete !== true));
+      await destroyAll();
+    });
+
+    it("leaves nothing after destroy if the old entry was deleted first", async () => {
+      assertSucceeded(await claim.stack.destroy({ targets: [urnEnds.access] }));
+      await setTrigger(2).up();
+      await assertSecretWorks();
+      await destroyAll();
+    });
+
+    it("grants again if a state from before the rotation is imported, refreshed and applied", async () => {
+      await unsaved(() => setTrigger(2).up());
+      await setTrigger(1).up({ refresh: true });
+      await assertSecretWorks();
+    });
+
+    it("does not orphan a key granted in a killed run when the next grant is rejected", async () => {
+      await unsaved(loseResponse);
+      assert.equal(live().length, 2);
+      assertFailed(await responding("received", "grant", denied), "DriverCallFailed", "not yours");
+      await assertSecretWorks();
+      await destroyFirst("new");
+    });
+
+    it("reports the old account as active if the new one was lost and its replacement is rejected", async () => {
+      await unsaved(() => rotate(2, untilSecret));
+      assertFailed(await responding("received", "grant", denied), "DriverCallFailed", "not yours");
+      await assertOnly(old["accountId"]);
+      assert.deepEqual(
+        (await recorded()).filter(([, state]) => state !== "revoked"),
+        [[old["accountId"], "active"]],
+      );
+    });
+  });
+
+  describe("from a pre-existing account", () => {
+    const existingAccount = {
+      accountId: "by-hand",
+      accessKeyId: "AKBYHAND",
+      accessSecretKey: "secret-made-by-hand",
+    };
+    beforeEach(() => deploy({ existingAccount }));
+
+    for (const first of ["old", "new"] as const) {
+      it(`never revokes that account if a destroy deletes the ${first} entry first`, async () => {
+        await rotate(2, untilSecret, { existingAccount });
+        await destroyFirst(first);
+        assert.ok(fixture.driver.requests().revoke.every(({ accountId }) => accountId !== "by-hand"));
+      });
     }
-  });
 
-  it("grants again if a state from before the rotation is imported, refreshed and applied", async () => {
-    const fresh = await rotate(old, 2);
-    secret = await secrets.update(secret, ofSecret(fresh));
-    await accesses.delete(old);
-    const anew = await upWith(await refreshed(old), 1);
-    created.push(anew);
-    await secrets.update(secret, ofSecret(anew));
-    await secretWorks();
-  });
-
-  it("does not orphan a key granted in a killed run when the next grant is rejected", async () => {
-    await nextRun(old, 2);
-    // The failed entry is not saved in the state.
-    await failedGrant(2);
-    assert.equal(live().length, 2);
-    await nextRun(old, 2);
-    flow.driver.reject("grant", denied);
-    const failed = wire((await failedResource(accesses.create(inputs(2)))).properties);
-    await secretWorks();
-    beginRun();
-    await secrets.delete(secret);
-    await accesses.delete(failed);
-    await accesses.delete(old);
-    assert.deepEqual(live(), []);
-    assert.deepEqual(await finalizersNow(), []);
-  });
-
-  it("reports the old account as active if the new one was lost and its replacement is rejected", async () => {
-    await rotate(old, 2);
-    await nextRun(old, 2);
-    flow.driver.reject("grant", denied);
-    await assert.rejects(accesses.create(inputs(2)), /quota/);
-    assert.deepEqual(live(), [old["accountId"]]);
-    assert.deepEqual(
-      (await records())
-        .filter(({ state }) => state !== "revoked")
-        .map(({ account, state }) => [account, state]),
-      [[old["accountId"], "active"]],
-    );
-    assert.deepEqual(await statusNow(), { accountID: old["accountId"], accessGranted: true });
+    it("never revokes that account if its run was killed before saving state and the program then requests a new account", async () => {
+      for (const label of ["Secret", "access"]) claim.stack.forget(label);
+      await setTrigger(1).up();
+      assert.deepEqual(fixture.driver.rpcs(), ["grant"]);
+      await assertOnly(claim.stack.outputs("access")["accountId"]);
+      assert.ok(!accountsOf(await claim.get("access")).some(({ adopted }) => adopted === true));
+    });
   });
 
   it("releases the object when both accounts are revoked concurrently", async () => {
-    const lifecycle = () => accessLifecycle(ctx, asked.inputs["objects"] as AccessObjects);
+    const { cluster } = fixture;
+    const objects = await accessTo(cluster, await claimedBucket(cluster, await newNamespace(cluster)), "rw");
     for (let round = 0; round < 10; round += 1) {
-      await changeMetadata(flow.cluster.client, bucketAccessKind, asked.access, () => ({
+      await changeMetadata(cluster.client, bucketAccessKind, objects.access, () => ({
         ...accountsChange([
           { name: "a", account: "a", state: "retiring", since: "2026-01-01T00:00:00Z" },
           { name: "b", account: "b", state: "active", since: "2026-01-01T00:00:00Z" },
@@ -272,58 +402,10 @@ describe("an interrupted rotation, step by step, on a real API server", function
         finalizers: [finalizers.access],
       }));
       beginRun();
-      await Promise.all(["a", "b"].map((name) => lifecycle().revoked({ name, accountId: name })));
-      assert.deepEqual(await finalizersNow(), [], `round ${round}`);
-    }
-  });
-
-  describe("from a pre-existing account", () => {
-    const byHand = { accountId: "by-hand", accessKeyId: "AKBYHAND", accessSecretKey: "secret-made-by-hand" };
-    const adopting = (trigger: number): Properties => ({ ...inputs(trigger), existingAccount: byHand });
-    let adopted: Properties;
-    const revoked = () => flow.driver.requests().revoke.map(({ accountId }) => accountId);
-
-    beforeEach(async () => {
-      // Deletes the access that the other tests use, but keeps its object.
-      beginRun();
-      await secrets.delete(secret);
-      await accesses.delete(old);
-      beginRun();
-      adopted = (await accesses.create(adopting(1))).outputs;
-      secret = (await secrets.create(ofSecret(adopted))).outputs;
-      flow.driver.forget();
-    });
-
-    it("never revokes that account, whichever entry is destroyed first", async () => {
-      for (const first of ["old", "new"]) {
-        beginRun();
-        const news = (await accesses.check(adopted, adopting(2))).inputs;
-        assert.deepEqual((await accesses.diff(adopted, news)).replaces, ["rotation"]);
-        const fresh = (await accesses.create(adopting(2))).outputs;
-        beginRun();
-        await secrets.delete(secret);
-        await printed(async () => {
-          for (const outputs of first === "old" ? [adopted, fresh] : [fresh, adopted])
-            await accesses.delete(outputs);
-        });
-        assert.ok(!revoked().includes("by-hand"), first);
-        assert.deepEqual(live(), []);
-        assert.deepEqual(await finalizersNow(), []);
-        beginRun();
-        adopted = (await accesses.create(adopting(1))).outputs;
-        secret = (await secrets.create(ofSecret(adopted))).outputs;
-      }
-    });
-
-    it("never revokes that account if its run was killed before saving state and the program then requests a new account", async () => {
-      beginRun();
-      await accesses.create(inputs(1));
-      assert.deepEqual(flow.driver.rpcs(), ["grant"]);
-      assert.equal(live().length, 1);
-      assert.ok(
-        !(await records()).some(({ adopted: marked }) => marked === true),
-        "the record is of the new one",
+      await Promise.all(
+        ["a", "b"].map((name) => accessLifecycle(ctx, objects).revoked({ name, accountId: name })),
       );
-    });
+      assert.deepEqual(await finalizersOf(cluster, bucketAccessKind, objects.access), [], `round ${round}`);
+    }
   });
 });
