@@ -8,7 +8,7 @@ import { Driver } from "../../../provider/resources/driver/driver";
 import type { ErrorCode } from "../../../provider/util/errors";
 import { plain } from "../../../provider/util/values";
 import { errorWith } from "../../support/errors";
-import { only, run, type Registered } from "./mocks";
+import { only, run, type Answer, type Registered } from "./mocks";
 
 const claimUid = "c1a10000-0000-4000-8000-000000000001";
 const bucketUid = "b0000000-0000-4000-8000-000000000002";
@@ -25,7 +25,7 @@ interface Program {
 /** The README program, with overrides. */
 function program(
   { bucketClass, accessClass, claim, access, opts }: Program = {},
-  options?: { preview: boolean },
+  options?: { preview: boolean; answer?: Answer },
 ) {
   return run(() => {
     const driver = new Driver("store", { endpoint: "unix:///run/cosi/cosi.sock" });
@@ -139,6 +139,22 @@ describe("the components of objectstorage.k8s.io/v1alpha1", () => {
     assert.equal(dynamic(registered, "BucketAccess").inputs["name"], `ba-${accessUid}`);
     const data = JSON.stringify(dynamic(registered, "Secret").inputs["data"]);
     assert.ok(data.includes(`bc-${accessUid}`));
+  });
+
+  it("preview no UID that the dry run of a new object has made up [OS1-077]", async () => {
+    const uid = "d4140000-0000-4000-8000-000000000004";
+    /** An object has no ID until it exists. */
+    const previewed = async (id: string) => {
+      const answer: Answer = ({ type, inputs }) =>
+        type.startsWith("kubernetes:objectstorage")
+          ? { id, state: { ...(inputs as object), metadata: { namespace: "shop", uid } } }
+          : undefined;
+      const registered = await program({}, { preview: true, answer });
+      const derived = ["ClaimBinding", "Bucket", "BucketAccess", "Secret"];
+      return derived.map((type) => JSON.stringify(dynamic(registered, type).inputs).includes(uid));
+    };
+    assert.deepEqual(await previewed("existing"), [true, true, true, true]);
+    assert.deepEqual(await previewed(""), [false, false, false, false]);
   });
 
   it("annotate each custom resource with its stack, for deletion without a garbage collector", async () => {
@@ -458,6 +474,34 @@ describe("the arguments of the components", () => {
         new objectstorage.BucketClaim("photos", args);
       }),
       errorWith("InvalidArgument", "bucketClass and existingBucket", "both set"),
+    );
+  });
+
+  it("reject an access class of another driver than the bucket's [OS1-014]", async () => {
+    const answer: Answer = ({ type, name, inputs }) =>
+      type.endsWith(":Driver")
+        ? { id: name, state: { ...(inputs as object), driverName: `${name}.example.com`, seed: "seed" } }
+        : undefined;
+    const declare = () => {
+      const driverOf = (name: string) => new Driver(name, { endpoint: `unix:///run/cosi/${name}.sock` });
+      const bucketClass = new objectstorage.BucketClass("gold", { driver: driverOf("one") });
+      const namespace = "shop";
+      new objectstorage.BucketAccess("rw", {
+        namespace,
+        bucketClaim: new objectstorage.BucketClaim("photos", { namespace, bucketClass, protocols: ["S3"] }),
+        bucketAccessClass: new objectstorage.BucketAccessClass("keys", {
+          driver: driverOf("other"),
+          authenticationType: "Key",
+        }),
+        credentialsSecretName: "creds",
+      });
+    };
+    await assert.rejects(
+      run(declare, { answer }),
+      errorWith(
+        "InvalidArgument",
+        /BucketAccess rw: bucketAccessClass.* "other\.example\.com".* "one\.example\.com"/,
+      ),
     );
   });
 

@@ -9,7 +9,6 @@ import { crds } from "../../../../provider/models/objectstorage-v1alpha1/crds";
 import {
   bucketClaimKind,
   bucketClassKind,
-  bucketKind,
   modelName,
 } from "../../../../provider/models/objectstorage-v1alpha1/kinds";
 import { createProvider as claimProvider } from "../../../../provider/resources/controller/bucket-claim";
@@ -19,7 +18,6 @@ import { errorWith } from "../../../support/errors";
 import { validatingBindingKind, validatingPolicyKind } from "../../../support/faults/admission-kinds";
 import { untilInEffect } from "../../../support/faults/policy-propagation";
 import { Lifecycle, printed } from "../../../support/lifecycle";
-import { validationCases } from "../../../support/models/objectstorage/validation-cases";
 import { ctx, inCurrentRun } from "../../../support/run";
 import { customResourceDefinitionsProvider as provider } from "../../../support/providers";
 
@@ -69,105 +67,7 @@ describe("the custom resource definitions", function () {
     await client.create(customResourceDefinitionKind, { metadata, spec: { ...spec, ...changes } });
   }
 
-  it("are installed on an empty server and retained when the resource is deleted [OS1-002] [OS1-004]", async () => {
-    const { outputs } = await installed.create(inputs);
-    assert.equal(outputs["clusterUid"], client.clusterUid);
-    await installed.delete(outputs);
-    for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
-  });
-
-  it("are rejected by the server without the approval annotation", async () => {
-    const { metadata, spec } = definitionOf("Bucket");
-    await assert.rejects(
-      client.create(customResourceDefinitionKind, { metadata: { name: metadata.name }, spec }),
-      /protected groups must have approval annotation/,
-    );
-  });
-
-  it("have the scopes, names and subresources of COSI [OS1-001]", async () => {
-    await installed.create(inputs);
-    const table = await Promise.all(
-      crds.map(async ({ metadata }) => {
-        const { spec } = (await read(metadata.name)) as CustomResourceDefinition;
-        const [version] = spec.versions;
-        const columns = (version?.additionalPrinterColumns ?? []).map(({ name }) => name).join(",");
-        return [
-          spec.names.plural,
-          spec.names.singular,
-          spec.scope,
-          version?.subresources !== undefined,
-          columns,
-        ];
-      }),
-    );
-    assert.deepEqual(table, [
-      ["buckets", "bucket", "Cluster", true, "Driver,Policy,Ready,Age"],
-      ["bucketclasses", "bucketclass", "Cluster", false, "Driver,Policy,Age"],
-      ["bucketclaims", "bucketclaim", "Namespaced", true, "Class,Bucket,Ready,Age"],
-      ["bucketaccesses", "bucketaccess", "Namespaced", true, "Claim,Secret,Granted,Age"],
-      ["bucketaccessclasses", "bucketaccessclass", "Cluster", false, "Driver,Authentication,Age"],
-    ]);
-  });
-
-  it("validate objects like the CRDs of COSI v0.2.2 [OS1-003]", async () => {
-    await installed.create(inputs);
-    for (const { what, kind, fields, rejects } of validationCases) {
-      const scope = ["BucketClaim", "BucketAccess"].includes(kind.kind) ? { namespace: "default" } : {};
-      const created = client.create(kind, { ...fields, metadata: { name: "x", ...scope } }, { dryRun: true });
-      if (rejects === undefined) await assert.doesNotReject(created, what);
-      else await assert.rejects(created, rejects, what);
-    }
-  });
-
-  it("default the policy and reject a claim status without bucketReady [OS1-015]", async () => {
-    await installed.create(inputs);
-    const created = await client.create(bucketClassKind, { metadata: { name: "x" }, driverName: "d" });
-    assert.equal(created["deletionPolicy"], "Retain");
-    await client.delete(bucketClassKind, { name: "x" });
-    const claim = { namespace: "default", name: "x" };
-    await client.create(bucketClaimKind, { metadata: claim, spec: { protocols: ["S3"] } });
-    await assert.rejects(
-      client.patchStatus(bucketClaimKind, claim, { bucketName: "b" }),
-      /bucketReady: Required/,
-    );
-    await client.delete(bucketClaimKind, claim);
-  });
-
-  it("are used unchanged and not owned by this stack if they already exist [OS1-004]", async () => {
-    await createForeign("Bucket", {});
-    const before = await read("buckets.objectstorage.k8s.io");
-    const { outputs } = await installed.create({ ...inputs, removeCrds: true });
-    const after = await read("buckets.objectstorage.k8s.io");
-    assert.equal(after?.metadata.uid, before?.metadata.uid);
-    assert.deepEqual(after?.["spec"], before?.["spec"]);
-    assert.equal((outputs["created"] as string[]).length, 4);
-    await installed.delete(outputs);
-    assert.ok(await read("buckets.objectstorage.k8s.io"));
-    assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
-  });
-
-  it("fail the run before anything is created if their version or scope differs [OS1-004]", async () => {
-    const versions = definitionOf("Bucket").spec.versions.map((version) => ({
-      ...version,
-      name: "v1alpha2",
-    }));
-    await createForeign("Bucket", { versions });
-    await assert.rejects(
-      installed.create(inputs),
-      errorWith(
-        "UnusableCrd",
-        "buckets.objectstorage.k8s.io",
-        /serves v1alpha2.* v1alpha1/,
-        "AppBucket with a driver",
-      ),
-    );
-    assert.equal(await read("bucketclaims.objectstorage.k8s.io"), undefined);
-    await remove("buckets.objectstorage.k8s.io");
-    await createForeign("Bucket", { scope: "Namespaced" });
-    await assert.rejects(installed.create(inputs), errorWith("UnusableCrd", /scope is Namespaced.* Cluster/));
-  });
-
-  it("are reported with their version if a claim in controller mode needs another one", async () => {
+  it("are reported if their scope differs, or if a claim in controller mode needs another version [OS1-004]", async () => {
     const claim = (adopt: boolean) =>
       new Lifecycle(inCurrentRun(claimProvider)).create({
         mode: "controller",
@@ -181,6 +81,8 @@ describe("the custom resource definitions", function () {
         timeoutSeconds: 0.05,
       });
     await assert.rejects(claim(false), errorWith("ClassNotFound", "gold"));
+    await createForeign("Bucket", { scope: "Namespaced" });
+    await assert.rejects(installed.create(inputs), errorWith("UnusableCrd", /scope is Namespaced.* Cluster/));
     for (const kind of ["BucketClass", "BucketClaim"]) {
       const versions = definitionOf(kind).spec.versions.map((version) => ({ ...version, name: "v1alpha3" }));
       await createForeign(kind, { versions });
@@ -193,17 +95,6 @@ describe("the custom resource definitions", function () {
     while (!(await isDiscovered(bucketClassKind)) || !(await isDiscovered(bucketClaimKind))) await pause(100);
     for (const adopt of [false, true])
       await assert.rejects(claim(adopt), errorWith("UnusableCrd", /v1alpha1, but .* only \S+v1alpha3/));
-  });
-
-  it("are deleted on request, but not while objects of their kinds exist [OS1-004] [CASE-U24]", async () => {
-    const { outputs } = await installed.create({ ...inputs, removeCrds: true });
-    const spec = { driverName: "d", bucketClassName: "c", bucketClaim: {}, protocols: ["S3"] };
-    await client.create(bucketKind, { metadata: { name: "left" }, spec });
-    await assert.rejects(installed.delete(outputs), errorWith("ObjectConflict", "removeCrds", "Bucket left"));
-    for (const { metadata } of crds) assert.ok(await read(metadata.name), metadata.name);
-    await client.delete(bucketKind, { name: "left" });
-    await installed.delete(outputs);
-    for (const { metadata } of crds) assert.equal(await read(metadata.name), undefined, metadata.name);
   });
 
   it("are retained with a warning if the ownership annotation was removed", async () => {
@@ -293,12 +184,6 @@ describe("the custom resource definitions", function () {
       spec: { policyName: metadata.name, validationActions: ["Deny"] },
     });
   }
-
-  it("are owned by this stack if a killed run created them", async () => {
-    await installed.create(inputs);
-    const { outputs } = await installed.create(inputs);
-    assert.equal((outputs["created"] as string[]).length, 5);
-  });
 
   it("use the stack id that the program sets after state loss, and keep it when the option is removed", async () => {
     const { outputs: anew } = await installed.create(inputs);

@@ -287,7 +287,7 @@ forEachContract("BucketAccess", (contract) => {
       }
     });
 
-    it("does not retry a grant that returns ALREADY_EXISTS, and explains why [CASE-C04]", async () => {
+    it(`does not retry a grant that returns ALREADY_EXISTS, and explains why ${ids("[CASE-C04] [OS1-061]", "[CASE-C04]")}`, async () => {
       driver.on(paths.grant, () => ({ code: status.ALREADY_EXISTS, message: "taken" }));
       await assert.rejects(
         access.create(inputs()),
@@ -344,7 +344,7 @@ forEachContract("BucketAccess", (contract) => {
       assert.equal(new Set(driver.bodies(grantRpc)).size, 1);
     });
 
-    it(`warns once about an earlier credential after retrying a lost response ${ids("[GRPC-056]", "[DEP-050]")}`, async () => {
+    it(`warns once about an earlier credential after retrying a lost response ${ids("[GRPC-056] [OS1-064]", "[DEP-050]")}`, async () => {
       driver.on(paths.grant, (_, earlier) =>
         earlier === 0
           ? { code: status.UNAVAILABLE, message: "reply lost" }
