@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { status as grpcStatus } from "@grpc/grpc-js";
 import {
   secretKind,
   type KubernetesKind,
@@ -26,7 +27,12 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
 
   const first = { parameters: { tier: "1" }, accessParameters: { mode: "rw" } };
 
-  async function run(classes: ClassOptions, body = requestsAndAccess, options: Partial<Invocation> = {}) {
+  async function run(
+    classes: ClassOptions,
+    body = requestsAndAccess,
+    options: Partial<Invocation> = {},
+    expected = "succeeded",
+  ) {
     const source =
       flow.programHead(classes).replace(/import \* as cosi from (.*);/, "const cosi = require($1);") + body;
     const { status, output } = await stack.run({
@@ -35,7 +41,7 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
       variables: { KUBECONFIG: flow.kubeconfigPath },
       ...options,
     });
-    assert.equal(status, "succeeded", output);
+    assert.equal(status, expected, output);
   }
 
   before(async () => {
@@ -126,6 +132,14 @@ describe("the lifecycle of a deployment and its access, on a real API server wit
     assert.equal(after.metadata.uid, before.metadata.uid);
     assert.notDeepEqual(after["data"], before["data"]);
     assert.equal(flow.driver.accounts.size, 1);
+  });
+
+  it("does not delete the deployment if its account could not be revoked [DEP-016]", async () => {
+    flow.driver.forget();
+    flow.driver.reject("revoke", { code: grpcStatus.PERMISSION_DENIED, message: "not yours" });
+    await run(first, "", { command: "destroy" }, "failed");
+    assert.deepEqual([flow.driver.rpcs(), flow.driver.buckets.size], [["revoke"], 1]);
+    await run(first);
   });
 
   it("deletes in order around Revoke and Delete in one destroy, passing the create and grant contexts [DEP-093] [DEP-033]", async () => {

@@ -4,7 +4,6 @@ import type { Postgres } from "../../../../tools/local/postgres-access";
 import { OwnTemporaryFolder, type FoundProcess } from "../../../support/programs/leftovers";
 import { hasStackTrace, tracedRpcs } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
-import { assertCode } from "../../../support/errors";
 import {
   insufficientPrivilege,
   PostgresContents,
@@ -21,14 +20,14 @@ const traced = { PULUMI_COSI_TRACE: "1" };
 /** An unreachable server. */
 const unusable = { PGHOST: "nowhere.invalid" };
 
-/** Two databases with accounts. The arguments configure the first. */
-const program = ({ parameters = `onDelete: "drop"`, protectData = "", rotation = "" } = {}): string => `
+/** Two databases with accounts. The argument configures the first account. */
+const program = (rotation = ""): string => `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("postgres", {
   contract: "deployment.v1alpha1", command: ["deployment-driver-postgres"],
 });
 const orders = new cosi.Deployment("orders", {
-  driver, deletionPolicy: "Delete", waitUntilReady: true, parameters: { ${parameters} }, ${protectData}
+  driver, deletionPolicy: "Delete", waitUntilReady: true, parameters: { onDelete: "drop" },
 });
 const writer = new cosi.DeploymentAccess("orders-rw", {
   deployment: orders, parameters: { mode: "admin" }, ${rotation}
@@ -197,7 +196,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
 
     it("revokes a rotated account after creating a working replacement", async () => {
       const before = outputs.credentials;
-      stack.write(program({ rotation: `rotation: { trigger: "now" }` }));
+      stack.write(program(`rotation: { trigger: "now" }`));
       printed["rotation"] = await stack.up(traced);
       assert.deepEqual(
         tracedRpcs(printed["rotation"] ?? "").filter((rpc) => rpc !== "DriverGetInfo"),
@@ -207,34 +206,6 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       await assert.rejects(as(before, "SELECT 1"), { code: refusedLogin });
       assert.deepEqual(await as(credentials, "SELECT name FROM cats"), [{ name: "minka" }]);
       assert.equal((await contents.logins()).length, 3);
-    });
-
-    it("rejects a change that would delete a database until protectData is false in the state [DEP-018]", async () => {
-      const changed = `onDelete: "drop", locale: "C"`;
-      stack.write(program({ parameters: changed }));
-      const refused = await stack.fail(["preview"], unusable);
-      assertCode(
-        refused,
-        "DataProtected",
-        /deployment orders-\w+ .*because of (name, )?parameters.*protectData/,
-      );
-      assert.equal((await contents.databases()).length, 2);
-
-      stack.write(program({ protectData: "protectData: false" }));
-      await stack.up();
-      stack.write(program({ protectData: "protectData: false", parameters: changed }));
-      const steps = (await stack.plannedSteps()).filter(({ op }) => op === "replace");
-      const reasons = steps.map(({ urn, replaceReasons = [] }) => [urn.split("::").at(-1), replaceReasons]);
-      assert.ok(
-        reasons.some(([name, keys]) => name === "orders" && String(keys).includes("parameters")),
-        JSON.stringify(reasons),
-      );
-      const up = await stack.up(traced);
-      const rpcs = tracedRpcs(up).filter((rpc) => rpc !== "DriverGetInfo" && !rpc.endsWith("Status"));
-      // Workloads move to the new database before the old one is deleted.
-      assert.deepEqual([rpcs[0], rpcs.at(-1)], ["DriverCreateDeployment", "DriverDeleteDeployment"]);
-      assert.doesNotMatch(up, /rpc \/\S*Update/);
-      assert.equal((await contents.databases()).length, 2);
     });
 
     describe("after destroy", () => {

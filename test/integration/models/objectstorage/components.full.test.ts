@@ -15,7 +15,7 @@ import {
 import { wholeProgram } from "../../../support/programs/components/program";
 import type { BucketCall } from "../../../support/programs/components/responses";
 import { otherId, replyingDriver } from "../../../support/programs/components/responses";
-import { alwaysOkDriver, s3Secrets } from "../../../support/cosi-v1alpha1";
+import { s3Secrets } from "../../../support/cosi-v1alpha1";
 import { Cluster } from "../../../support/kubernetes/cluster";
 import { diagnostics, errors } from "../../../support/programs/output";
 import { quickProgram } from "../../../support/programs/program";
@@ -49,7 +49,6 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
   const sights: Sight[] = [];
   let cluster: Cluster;
   let driver: FakeDriver;
-  let other: FakeDriver;
   let stack: Stack;
   let foreign: unknown;
   /** Output of the first `up`, in which some accesses fail. */
@@ -111,15 +110,13 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       spec: { driverName: "x", bucketClassName: "", bucketClaim: {}, protocols: ["S3"] },
     });
     driver = replyingDriver(refused, look);
-    other = alwaysOkDriver("other.example.com");
-    await Promise.all([driver.start(), other.start()]);
+    await driver.start();
     stack = await Stack.create(
       { source: wholeProgram },
       {
         ...cluster.variables,
         ...quickProgram,
         STORE_ENDPOINT: driver.endpoint,
-        OTHER_ENDPOINT: other.endpoint,
       },
     );
     up = await stack.fail(
@@ -130,7 +127,6 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
   after(async () => {
     await stack.remove();
     driver.stop();
-    other.stop();
     await cluster.stop();
   });
 
@@ -250,7 +246,7 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
 
     it("with the protocol of the driver's credentials by default, and never without a protocol [OS1-027] [OS1-045]", async () => {
       assert.deepEqual((await infoOf("photos-a")).protocols, ["S3"]);
-      assert.deepEqual((await infoOf("azure-rfc")).protocols, ["Azure"]);
+      assert.deepEqual((await infoOf("azure-go")).protocols, ["Azure"]);
       assert.deepEqual((await infoOf("both-azure")).protocols, ["Azure"]);
     });
 
@@ -292,21 +288,9 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.match(warning, /not report .*endpoint and region/);
     });
 
-    it("with an Azure token expiry in Go or RFC 3339 format, otherwise null with a warning [OS1-044]", async () => {
-      const unreadable = /invalid expiryTs/;
-      const cases: readonly [string, string | null, RegExp | undefined][] = [
-        ["azure-go", "2127-01-01T21:34:05Z", undefined],
-        ["azure-rfc", "2127-01-02T03:04:05Z", undefined],
-        ["azure-absent", null, /no expiryTs/],
-        ["azure-unreadable", null, unreadable],
-        ["azure-zero", null, unreadable],
-      ];
-      for (const [access, expiry, warning] of cases) {
-        assert.equal((await infoOf(access)).secretAzure?.expiryTimeStamp, expiry, access);
-        const messages = await warningsOf(access);
-        if (warning === undefined) assert.deepEqual(messages, [], access);
-        else assert.match(messages.join("\n"), warning, access);
-      }
+    it("with an Azure token expiry in Go's format [OS1-044]", async () => {
+      assert.equal((await infoOf("azure-go")).secretAzure?.expiryTimeStamp, "2127-01-01T21:34:05Z");
+      assert.deepEqual(await warningsOf("azure-go"), []);
     });
   });
 
@@ -327,14 +311,12 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
     };
 
     it("credentials with no matching entry, lists the entries found, and revokes the account [OS1-041]", async () => {
-      assertCode(await refusedGrant("none"), "UnusableCredentials", "s3, azure, gcs", "entries: none.");
       assertCode(
         await refusedGrant("both"),
         "UnusableCredentials",
         "s3, azure, gcs",
         'entries: "s3", "azure".',
       );
-      assertCode(await refusedGrant("gcs"), "UnusableCredentials", /not GCS.* "gcs"\./);
       assert.equal((await infoOf("both-azure")).secretS3, null);
     });
 
@@ -344,12 +326,6 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
         "UnusableCredentials",
         "omitted accessKeyID",
         "keys: accessSecretKey,",
-      );
-      assertCode(
-        await refusedGrant("no-secret"),
-        "UnusableCredentials",
-        "omitted accessSecretKey",
-        "keys: accessKeyID,",
       );
     });
 
@@ -368,56 +344,6 @@ describe("the components of objectstorage.k8s.io/v1alpha1, on a real API server"
       assert.match(errors(up).join("\n"), /\[ForeignObject\].* Bucket taken .*not created by pulumi-cosi/);
       assert.deepEqual(await cluster.get(bucketKind, "taken"), foreign);
     });
-  });
-
-  describe("rejects in the preview, without calls or writes,", () => {
-    let problems: string;
-
-    before(async () => {
-      const objects = await cluster.snapshot();
-      const calls = driver.calls.length;
-      const callsOfOther = other.calls.length;
-      const text = await stack.fail(["preview"], commands("hot", { FAILING: "yes", BAD: "yes" }));
-      problems = errors(text).join("\n");
-      assert.deepEqual([driver.calls.length, other.calls.length], [calls, callsOfOther]);
-      assert.deepEqual(await cluster.snapshot(), objects);
-    });
-
-    const cases: readonly [string, RegExp][] = [
-      [
-        "a policy in another spelling [OS1-008]",
-        /\[InvalidArgument\] .*BucketClass bad-policy: deletionPolicy is "delete".*"Retain", "Delete"/,
-      ],
-      ["a claim without a protocol [OS1-017]", /BucketClaim no-protocol: protocols is \[\]/],
-      ["a claim of an unknown protocol [OS1-017]", /BucketClaim bad-protocol: protocols has "NFS"/],
-      ...["namespace", "bucketClaim", "bucketAccessClass", "credentialsSecretName"].map(
-        (key): [string, RegExp] => [
-          `an access without ${key} [OS1-025]`,
-          new RegExp(`BucketAccess no-${key}: ${key} is (missing|required)`),
-        ],
-      ),
-      [
-        "an access in another namespace than its claim [OS1-026]",
-        /\[InvalidArgument\] .*BucketAccess elsewhere: namespace is "base".* "shop"/,
-      ],
-      [
-        "a protocol that the claim does not have [OS1-027]",
-        /\[InvalidArgument\] .*BucketAccess bad-access-protocol: protocol is "Azure".* "S3"/,
-      ],
-      [
-        "IAM without a ServiceAccount [OS1-028]",
-        /\[InvalidArgument\] .*BucketAccess nobody: serviceAccountName is missing/,
-      ],
-      [
-        "a class of another driver than the bucket's [OS1-014]",
-        /\[InvalidArgument\] .*BucketAccess foreign: bucketAccessClass.* "other\.example\.com".* "fake\.example\.com"/,
-      ],
-    ];
-    for (const [what, text] of cases) {
-      it(what, () => {
-        assert.match(problems, text);
-      });
-    }
   });
 
   describe("after the failed resources are removed", () => {

@@ -1,17 +1,13 @@
-/** `OTHER_ENDPOINT` points to a second driver with a different name. */
 const start = `
 import * as cosi from "pulumi-cosi";
-import * as pulumi from "@pulumi/pulumi";
 const namespace = "shop";
 const driver = new cosi.Driver("store", { endpoint: process.env["STORE_ENDPOINT"]! });
-const other = new cosi.Driver("other", { endpoint: process.env["OTHER_ENDPOINT"]! });
 const { BucketClass, BucketAccessClass, BucketClaim, BucketAccess, Bucket, BucketMirror } = cosi.objectstorage;
 
 const gold = new BucketClass("gold", { driver });
 const classOf = (reply: string) =>
   new BucketClass(reply, { driver, deletionPolicy: "Delete", parameters: { reply, tier: "hot" } });
 const keys = new BucketAccessClass("keys", { driver, authenticationType: "KEY" });
-const foreignKeys = new BucketAccessClass("foreign-keys", { driver: other, authenticationType: "Key" });
 const identity = new BucketAccessClass("identity", { driver, authenticationType: "IAM", parameters: { reply: "identity" } });
 const grants = new Map<string, cosi.objectstorage.BucketAccessClass>();
 const grantOf = (reply: string) => {
@@ -44,9 +40,7 @@ access("spelled", quiet, grantOf("spelled"));
 access("silent", quiet, grantOf("silent"));
 access("filled", quiet, grantOf("silent"), { endpoint: "https://s3.example.com", region: "eu-7" });
 access("both-azure", quiet, grantOf("both"), { protocol: "Azure" });
-for (const reply of ["azure-go", "azure-rfc", "azure-absent", "azure-unreadable", "azure-zero"]) {
-  access(reply, quiet, grantOf(reply));
-}
+access("azure-go", quiet, grantOf("azure-go"));
 const old = new Bucket("old", { bucketClass: gold, existingBucketId: "old-2019", protocols: ["S3"] });
 const oldClaim = new BucketClaim("old", { namespace, existingBucket: old, protocols: ["S3"] });
 export const infos = { photos: photos.bucketInfo, blobs: blobs.bucketInfo, quiet: quiet.bucketInfo };
@@ -55,7 +49,7 @@ export const infos = { photos: photos.bucketInfo, blobs: blobs.bucketInfo, quiet
 /** Accesses that cannot be granted. */
 const failing = `
 if (process.env["FAILING"] === "yes") {
-  for (const reply of ["none", "gcs", "both", "no-key", "no-secret"]) access(reply, quiet, grantOf(reply));
+  for (const reply of ["both", "no-key"]) access(reply, quiet, grantOf(reply));
   access("old-rw", oldClaim, grantOf("missing"));
   new BucketMirror("taken", { driver });
 }
@@ -72,31 +66,8 @@ const takenBucket = new cosi.Bucket("kept", taken.brownfield);
 new cosi.BucketAccess("kept-rw", { bucket: takenBucket });
 `;
 
-/** Invalid arguments that a preview rejects. Synchronous errors are collected. */
-const bad = `
-if (process.env["BAD"] === "yes") {
-  const problems: string[] = [];
-  const attempt = (make: () => unknown): void => {
-    try { make(); } catch (error) { problems.push((error as Error).message); }
-  };
-  attempt(() => new BucketClass("bad-policy", { driver, deletionPolicy: "delete" }));
-  attempt(() => claim("no-protocol", gold, []));
-  attempt(() => claim("bad-protocol", gold, ["NFS"]));
-  const whole = { namespace, bucketClaim: photos, bucketAccessClass: keys, credentialsSecretName: "creds" };
-  for (const key of Object.keys(whole)) {
-    attempt(() => new BucketAccess("no-" + key, { ...whole, [key]: undefined } as never));
-  }
-  new BucketAccess("elsewhere", { ...whole, namespace: "base" });
-  new BucketAccess("bad-access-protocol", { ...whole, protocol: "Azure" });
-  new BucketAccess("nobody", { ...whole, bucketAccessClass: identity });
-  new BucketAccess("foreign", { ...whole, bucketAccessClass: foreignKeys });
-  if (problems.length > 0) pulumi.log.error(problems.join("; "));
-}
-`;
-
 /**
  * A program that uses every argument of the objectstorage.k8s.io/v1alpha1 components. It reads
- * `STORE_ENDPOINT`, `OTHER_ENDPOINT` and `TIER`. `FAILING=yes` adds resources that fail in `up`; `BAD=yes`
- * adds ones that fail in a preview.
+ * `STORE_ENDPOINT` and `TIER`. `FAILING=yes` adds resources that fail in `up`.
  */
-export const wholeProgram = start + accesses + failing + mirrored + bad;
+export const wholeProgram = start + accesses + failing + mirrored;

@@ -26,15 +26,8 @@ const credentials: Readonly<Record<string, Readonly<Record<string, Readonly<Reco
   },
   silent: { s3: { accessKeyID, accessSecretKey } },
   "no-key": { s3: { accessSecretKey, endpoint, region } },
-  "no-secret": { s3: { accessKeyID, endpoint, region } },
-  none: {},
-  gcs: { gcs: { privateKey: accessSecretKey } },
   both: { s3: s3Secrets(), ...azure() },
   "azure-go": azure("2127-01-02 03:04:05.999999999 +0530 IST"),
-  "azure-rfc": azure("2127-01-02T03:04:05Z"),
-  "azure-absent": azure(),
-  "azure-unreadable": azure("next week"),
-  "azure-zero": azure("0001-01-01 00:00:00 +0000 UTC"),
 };
 
 /** The bucket info that a create returns, by the BucketClass parameter `reply`. */

@@ -18,7 +18,7 @@ for (const [name, source] of Object.entries(sources)) {
 describe("classes by name in the deployment model", function () {
   this.timeout(300_000);
 
-  it("uses another stack's classes and static Deployment, and deletes only its own deployment", async () => {
+  it("uses another stack's classes and static Deployment, and deletes only its own deployment [DEP-095]", async () => {
     const flow = await DeploymentWorkflow.start();
     try {
       const options = { parameters: { size: "small" }, accessParameters: { role: "reader" } };
