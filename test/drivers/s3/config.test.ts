@@ -165,7 +165,7 @@ describe("configuration of the S3 driver", () => {
     [{ S3_DRIVER_CA_FILE: "/nonexistent.pem" }, "S3_DRIVER_CA_FILE", /readable/],
     [{ S3_DRIVER_CA_FILE: "package.json" }, "S3_DRIVER_CA_FILE", /PEM/],
   ] as const) {
-    it(`rejects ${describeEnv(env)} and names ${variable}`, () => {
+    it(`rejects ${describeEnv(env)} and names ${variable}${variable === "COSI_ENDPOINT" ? " [OS2-002]" : ""}`, () => {
       refused(env, variable, reason);
     });
   }

@@ -1,11 +1,13 @@
 import assert from "node:assert/strict";
 import { setTimeout as pause } from "node:timers/promises";
-import { fieldAt } from "../../../../provider/kubernetes/fields";
+import { fieldAt, listAt } from "../../../../provider/kubernetes/fields";
 import {
+  customResourceDefinitionKind,
   secretKind,
   type KubernetesKind,
   type ObjectReference,
 } from "../../../../provider/kubernetes/object";
+import { finalizer } from "../../../../provider/models/objectstorage-v1alpha2/kinds";
 import { until } from "../../../../tools/load/traffic";
 import { s3Client } from "../../../../tools/local/stores/clients";
 import { garageCall } from "../../../../tools/local/stores/garage";
@@ -66,11 +68,39 @@ describe("the stand-ins for the controller and the sidecar of v1alpha2", functio
       ({ globalAliases }) => globalAliases.includes(bucket),
     );
 
-  it("provisions a bucket and a key, and deletes the claim after its access", async () => {
+  it("has five CRDs that serve only v1alpha2 and require a spec [OS2-013]", async () => {
+    const table = (await env.client.list(customResourceDefinitionKind))
+      .filter(({ metadata }) => metadata.name.endsWith(".objectstorage.k8s.io"))
+      .flatMap(({ spec }) =>
+        listAt(spec, "versions").map((version) => [
+          text(spec, "names", "plural"),
+          text(spec, "scope"),
+          text(version, "name"),
+          listAt(version, "schema", "openAPIV3Schema", "required").includes("spec"),
+          fieldAt(version, "subresources", "status") !== undefined,
+        ]),
+      );
+    assert.deepEqual(table, [
+      ["bucketaccessclasses", "Cluster", "v1alpha2", true, false],
+      ["bucketaccesses", "Namespaced", "v1alpha2", true, true],
+      ["bucketclaims", "Namespaced", "v1alpha2", true, true],
+      ["bucketclasses", "Cluster", "v1alpha2", true, false],
+      ["buckets", "Cluster", "v1alpha2", true, true],
+    ]);
+  });
+
+  it("provisions and protects a bucket and a key, and deletes the Bucket after its claim, and that after its access [OS2-025] [OS2-052]", async () => {
     const key = await provision("gold");
     const claim = await env.cluster.get(kinds.claim, "photos", namespace);
     assert.equal(text(claim, "status", "boundBucketName"), `bc-${claim.metadata.uid ?? ""}`);
     assert.deepEqual(fieldAt(claim, "status", "protocols"), ["S3"]);
+    const bucket = await env.cluster.get(kinds.bucket, text(claim, "status", "boundBucketName"));
+    const access = await env.cluster.get(kinds.access, "rw", namespace);
+    for (const { metadata } of [claim, bucket, access, await env.cluster.get(secretKind, "key", namespace)])
+      assert.deepEqual(metadata.finalizers, [finalizer]);
+    await env.client.delete(kinds.bucket, bucket.metadata);
+    await pause(500);
+    assert.equal(await exists(key.bucket), true);
     await env.client.delete(kinds.claim, at("photos"));
     await pause(500);
     await s3Client(key).listObjectsV2({ Bucket: key.bucket });
@@ -105,6 +135,25 @@ describe("the stand-ins for the controller and the sidecar of v1alpha2", functio
     await env.v1alpha2.ready(kinds.claim, at("photos"));
   });
 
+  it("deletes a new claim without a sidecar, but no access that was handed over [OS2-055]", async () => {
+    await provision("gold");
+    await env.v1alpha2.stop("sidecar");
+    try {
+      await env.client.create(kinds.claim, { metadata: at("new"), spec: { bucketClassName: "gold" } });
+      await until(
+        "the binding",
+        async () => text(await env.client.get(kinds.claim, at("new")), "status", "boundBucketName") !== "",
+      );
+      await env.client.delete(kinds.access, at("rw"));
+      await remove(kinds.claim, at("new"));
+      await pause(500);
+      assert.ok(await env.client.get(kinds.access, at("rw")));
+    } finally {
+      await env.v1alpha2.start("sidecar");
+    }
+    await gone(kinds.access, at("rw"));
+  });
+
   it("repeats a grant only when the sidecar starts", async () => {
     const key = await provision("gold");
     await env.client.patch(secretKind, at("key"), { stringData: { AWS_DEFAULT_REGION: "edited" } });
@@ -115,7 +164,7 @@ describe("the stand-ins for the controller and the sidecar of v1alpha2", functio
     assert.deepEqual(await env.key(namespace, "key"), key);
   });
 
-  it("keeps a retained Bucket, and deletes its data once its policy is Delete", async () => {
+  it("keeps a retained Bucket, and deletes its data once its policy is Delete [OS2-051]", async () => {
     const { bucket: name } = await provision("safe");
     await remove(kinds.access, at("rw"));
     await remove(kinds.claim, at("photos"));

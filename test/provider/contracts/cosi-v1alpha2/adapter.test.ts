@@ -90,6 +90,14 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
       });
     }
 
+    it("fails the preview with a name over 253 characters or a map over 4 KiB [OS2-005]", async () => {
+      const failuresOf = async (inputs: Properties) =>
+        (await buckets.check({}, bucket(inputs))).failures.join();
+      assert.equal(await failuresOf({ parameters: { key: "x".repeat(4093) } }), "");
+      assert.match(await failuresOf({ parameters: { key: "x".repeat(4094) } }), /parameters.*4096/);
+      assertCode(await failuresOf({ name: "x".repeat(254) }), "InvalidArgument", "name");
+    });
+
     it("leaves no entry if only the generation of its ID has failed [OS2-006]", async () => {
       respond(paths.bucketId, { code: status.UNAVAILABLE, message: "down" });
       await assert.rejects(buckets.create(bucket()), leavesNoEntry(errorWith("DriverCallFailed", "down")));
