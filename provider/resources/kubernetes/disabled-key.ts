@@ -167,10 +167,13 @@ export async function requireRestorableKey(
     );
     // With `existingAccount`, the Secret may have that key already.
     if (candidates.length === 0 || candidates.some((key) => key.value === ownKeyOf(stored).secret)) continue;
+    const gone = earlier.store === undefined ? undefined : goneConfirmation(earlier.store);
+    // One throttled or lost request must not stop a removal.
+    const repeats = isUnverified !== true && gone?.isConfirmed !== true;
     const tried = await Promise.all(
       candidates.map(async (key) => ({
         ...key,
-        trial: await tryKey(ctx, earlier.driver, stored, key, false),
+        trial: await tryKey(ctx, earlier.driver, stored, key, repeats),
       })),
     );
     if (tried.some(({ trial }) => trial === undefined || trial.isRejected === false || trial.lacksBucket))
@@ -185,7 +188,6 @@ export async function requireRestorableKey(
       );
       continue;
     }
-    const gone = earlier.store === undefined ? undefined : goneConfirmation(earlier.store);
     if (unknown !== undefined && gone?.isConfirmed === true) continue;
     const facts = { entries: entriesOf(candidates), saved: Object.keys(saved), failure: unknown?.detail };
     const ifForeign =

@@ -21,7 +21,9 @@ describe("the removal of an adopted Secret when something is lost or unreadable,
 
   it("stops while the store does not respond, until the user confirms that it is gone", async () => {
     const original = await createSecret();
-    await up([photos(ownEntries)], quick);
+    const args = { command: ["cosi-driver-s3"], retryBudgetSeconds: 1 };
+    const impatient = { type: "Driver", name: "impatient", args };
+    await up([impatient, photos({ ...ownEntries, driver: { $resource: impatient.name } })], quick);
     const { proxy = assert.fail(), variables } = stack.store();
     const outage = mock.method(proxy, "answer", () => Promise.reject(new Error("gone")));
     try {
@@ -36,7 +38,7 @@ describe("the removal of an adopted Secret when something is lost or unreadable,
     assert.deepEqual([await secret(), await stack.state()], [original, []]);
   });
 
-  describe("after an adoption during which the store throttled the old key", () => {
+  describe("on a store that throttles the old key", () => {
     /** Runs a command while the store answers that many requests of the old key with `SlowDown`. */
     async function throttled(requests: number, run: () => Promise<string>): Promise<string> {
       const { proxy = assert.fail() } = stack.store();
@@ -53,6 +55,13 @@ describe("the removal of an adopted Secret when something is lost or unreadable,
       });
     }
     const adopt = () => up([photos(ownEntries)], quick);
+
+    it("repeats the trial", async () => {
+      const original = await createSecret();
+      await adopt();
+      await throttled(2, () => up([], destroy));
+      assert.deepEqual(await secret(), original);
+    });
 
     it("stops for that key if a repeated trial has passed", async () => {
       await createSecret();
