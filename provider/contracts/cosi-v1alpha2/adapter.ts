@@ -1,8 +1,10 @@
 import {
   IdentityService,
   ProvisionerService,
+  type ObjectProtocol,
 } from "../../../gen/cosi.v1alpha2/sigs/k8s/io/cosi/v1alpha2/cosi";
 import { CosiError } from "../../util/errors";
+import { readRecord } from "../../util/values";
 import {
   protocols,
   type Caller,
@@ -11,6 +13,7 @@ import {
   type CreateBucketRequest,
   type DriverClient,
   type InterpretedError,
+  type UnaryMethod,
 } from "../contract";
 import { reportedNaming } from "../driver-name";
 import { method, toMap, withReply } from "../generated-method";
@@ -19,6 +22,7 @@ import { contractTraits } from "../traits";
 import { accountFields, requestedBucket, wireProtocols, withoutMode } from "./requests";
 import { readBucketInfo, readGrant } from "./responses";
 
+const INVALID_ARGUMENT = 3;
 const UNIMPLEMENTED = 12;
 
 /** OS2-012: untagged commits lack this RPC, and some of them would read a request for read access as one for write access. */
@@ -71,30 +75,43 @@ export const cosiV1alpha2 = {
 } satisfies Contract;
 
 function clientOf(caller: Caller): DriverClient {
-  /** OS2-062: a driver may reject an empty list. `identify` sorts its protocols, with S3 first. */
-  async function oneProtocol(target: CallTarget) {
+  /**
+   * OS2-062: a driver may reject an empty list. But one with several protocols may choose by the parameters, so it is
+   * asked for a protocol only after a rejection. `identify` sorts them, with S3 first.
+   */
+  async function callWithProtocols<Fields extends object, Reply>(
+    rpc: UnaryMethod<NoInfer<Fields> & { protocols: ObjectProtocol[] }, Reply>,
+    fields: Fields,
+    target: CallTarget,
+  ) {
     const served = (await caller.identity(target))?.protocols ?? [];
-    return served.slice(0, 1).map((protocol) => ({ type: wireProtocols[protocol] }));
+    const first = served.slice(0, 1).map((protocol) => ({ type: wireProtocols[protocol] }));
+    const send = (asked: ObjectProtocol[]) => caller.call(rpc, { ...fields, protocols: asked }, target);
+    if (served.length <= 1) return send(first);
+    return send([]).catch((error: unknown) => {
+      if (!isRejectedArgument(error)) throw error;
+      return send(first);
+    });
   }
 
   async function bucketIdOf({ name, parameters }: CreateBucketRequest, target: CallTarget) {
-    const request = { name, protocols: await oneProtocol(target), parameters: toMap(parameters) };
-    return requireId((await caller.call(generateBucketId, request, target)).reply.bucketId, target);
+    const request = { name, parameters: toMap(parameters) };
+    return requireId((await callWithProtocols(generateBucketId, request, target)).reply.bucketId, target);
   }
 
   return {
     bucketIdOf,
     async createBucket(request, target) {
       const bucketId = request.bucketId ?? (await bucketIdOf(request, target));
-      const wire = { bucketId, protocols: await oneProtocol(target), parameters: toMap(request.parameters) };
-      return withReply(await caller.call(createBucket, wire, target), ({ bucketInfo }) => ({
+      const wire = { bucketId, parameters: toMap(request.parameters) };
+      return withReply(await callWithProtocols(createBucket, wire, target), ({ bucketInfo }) => ({
         bucketId,
         bucketInfo: readBucketInfo(bucketInfo),
       }));
     },
     async getBucket({ bucketId, context }, target) {
-      const wire = { bucketId, protocols: await oneProtocol(target), parameters: toMap(context) };
-      return readBucketInfo((await caller.call(getBucket, wire, target)).reply.bucketInfo);
+      const wire = { bucketId, parameters: toMap(context) };
+      return readBucketInfo((await callWithProtocols(getBucket, wire, target)).reply.bucketInfo);
     },
     async deleteBucket({ bucketId, context }, target) {
       const response = await caller.call(deleteBucket, { bucketId, parameters: toMap(context) }, target);
@@ -128,6 +145,12 @@ function clientOf(caller: Caller): DriverClient {
       return withReply(await caller.call(revokeAccess, wire, target), () => undefined);
     },
   };
+}
+
+/** False after an attempt with an unknown outcome, which the error of another call would hide. */
+function isRejectedArgument(error: unknown): boolean {
+  const { code, outcomeUnknown } = readRecord(error);
+  return code === INVALID_ARGUMENT && outcomeUnknown === false;
 }
 
 /** Some drivers take an empty ID for the root of their store. */

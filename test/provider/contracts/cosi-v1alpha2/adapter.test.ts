@@ -84,7 +84,7 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
         );
         for (const path of [paths.bucketId, paths.create, paths.get])
           assert.deepEqual(
-            v2.DriverCreateBucketRequest.decode(vendor.bodies(path)[0] ?? assert.fail(path)).protocols,
+            v2.DriverCreateBucketRequest.decode(vendor.bodies(path).at(-1) ?? assert.fail(path)).protocols,
             [{ type }],
           );
       });
@@ -96,6 +96,22 @@ describe("cosi.v1alpha2, with a fake of a vendor's driver", () => {
       assert.equal(await failuresOf({ parameters: { key: "x".repeat(4093) } }), "");
       assert.match(await failuresOf({ parameters: { key: "x".repeat(4094) } }), /parameters.*4096/);
       assertCode(await failuresOf({ name: "x".repeat(254) }), "InvalidArgument", "name");
+    });
+
+    it("has the protocol that its parameters select, if a driver with several accepts an empty list", async () => {
+      vendor.protocols = [S3, AZURE];
+      vendor.override = (path) => {
+        if (![paths.bucketId, paths.create].some((one) => one === path)) return undefined;
+        const { protocols } = v2.DriverCreateBucketRequest.decode(
+          vendor.bodies(path).at(-1) ?? assert.fail(),
+        );
+        if (protocols.some(({ type }) => type !== AZURE)) return { code: status.INVALID_ARGUMENT };
+        return path === paths.create
+          ? encoded(v2.DriverCreateBucketResponse, { bucketInfo: { azure: {} } })
+          : encoded(v2.DriverGenerateBucketIdResponse, { bucketId: "v2.photos" });
+      };
+      const { outputs } = await buckets.create(bucket({ name: "photos", parameters: { kind: "blob" } }));
+      assert.partialDeepStrictEqual(outputs["bucketInfo"], { protocol: "Azure" });
     });
 
     it("leaves no entry if only the generation of its ID has failed [OS2-006]", async () => {
