@@ -132,11 +132,17 @@ describe("the settings of data that a resource returns to [DATA-013] [DATA-020]"
       });
     }
 
-    it("lack a dropped setting after a return that has failed, also if a destroy follows", async () => {
-      const stack = await deployed(core({ settings: { publicRead: true } }));
+    function denyPolicy(method: string | undefined) {
       const { proxy = assert.fail() } = world.store();
       const answer = proxy.answer.bind(proxy);
       const denied = { status: 403, headers: {}, body: "<Error><Code>AccessDenied</Code></Error>" };
+      return mock.method(proxy, "answer", (sent: StoreRequest) =>
+        sent.method === method && sent.url.includes("policy") ? Promise.resolve(denied) : answer(sent),
+      );
+    }
+
+    it("lack a dropped setting after a return that has failed, also if a destroy follows", async () => {
+      const stack = await deployed(core({ settings: { publicRead: true } }));
       for (const [deniedMethod, destroys] of [
         [undefined, false],
         ["GET", false],
@@ -145,11 +151,7 @@ describe("the settings of data that a resource returns to [DATA-013] [DATA-020]"
         ["DELETE", true],
       ] as const) {
         const options = await destroy(stack);
-        const denial = mock.method(proxy, "answer", (sent: StoreRequest) =>
-          sent.method === deniedMethod && sent.url.includes("policy")
-            ? Promise.resolve(denied)
-            : answer(sent),
-        );
+        const denial = denyPolicy(deniedMethod);
         const fault = deniedMethod === undefined && { outage: { at: 1, losesReply: true } };
         await stack.fails(core({}), { ...options, ...fault }).finally(() => {
           denial.mock.restore();
@@ -160,6 +162,22 @@ describe("the settings of data that a resource returns to [DATA-013] [DATA-020]"
         assert.deepEqual(await hazards(), [false, false], `${deniedMethod} ${destroys}`);
         await stack.up(core({ settings: { publicRead: true } }), quick);
       }
+    });
+
+    it("stay if PULUMI_COSI_KEEP_SETTINGS is first set in the retry of a denied removal", async () => {
+      const stack = await deployed(core({ settings: { publicRead: true } }));
+      const options = await destroy(stack);
+      const denial = denyPolicy("DELETE");
+      await stack.fails(core({}), options).finally(() => {
+        denial.mock.restore();
+      });
+      const variables = { PULUMI_COSI_KEEP_SETTINGS: "photos" };
+      assert.match(
+        await stack.up(core({}), { ...options, variables }),
+        /warning: .* keeps settings\.policy:/,
+      );
+      await stack.up(core({}), options);
+      assert.deepEqual(await hazards(), [true, false]);
     });
 
     it("are left out of the record of a bucket without room for them, which keeps all other tags", async () => {

@@ -21,6 +21,7 @@ import { ownParameters } from "../creating/class-parameters";
 import type { BucketOutputs, CheckedInputs } from "../state";
 import { isIncomplete, managedFields } from "./managed-settings";
 import { maskSettings } from "./secret-settings";
+import { SettingsWriter } from "./settings-writer";
 import { readSetting, warnOfUndeclaredSettings } from "./stored-settings";
 import { keepVariable } from "./undo-added";
 
@@ -101,6 +102,31 @@ export function withUnfinishedReturn(error: unknown, olds: BucketOutputs | undef
   return __releasedSettings === undefined
     ? error
     : withProperties(error, (outputs) => ({ ...outputs, __releasedSettings }));
+}
+
+/**
+ * Writes the settings, and removes the dropped ones. One that stays, after a failure or under `--target`, does not
+ * become a managed setting, so the next update decides about it again.
+ */
+export function writeSettings(
+  ctx: RunContext,
+  olds: BucketOutputs | undefined,
+  inputs: CheckedInputs,
+  outs: BucketOutputs,
+  dropped: readonly SettingField[],
+): Promise<BucketOutputs> {
+  const __releasedSettings = releasedSettings(olds);
+  const withRemaining = <Outputs extends Pick<BucketOutputs, "__managedSettings">>(outputs: Outputs) => {
+    const { __managedSettings: managed = [] } = outputs;
+    const __managedSettings = managed.filter((field) => !dropped.includes(field));
+    if (__releasedSettings === undefined || __managedSettings.length === managed.length) return outputs;
+    return { ...outputs, __managedSettings, __releasedSettings };
+  };
+  return new SettingsWriter(ctx, olds, inputs, outs, dropped)
+    .writeAll()
+    .then(withRemaining, (error: unknown) => {
+      throw withProperties(error, withRemaining);
+    });
 }
 
 /** `undefined` unless this operation returns to an existing bucket, or completes such a return. */

@@ -46,14 +46,13 @@ import {
   withUncertain,
 } from "./managed-settings";
 import { explain, irreversibleLock, warnOfIdlePurge } from "./settings-errors";
-import { SettingsWriter } from "./settings-writer";
 import { warnOfTighterParameters } from "./tighter-quota";
 import { targetOf } from "../target";
 import { validateSettings } from "./validate-settings";
 import { select, split } from "../../../util/select";
 import { storeAddress } from "../checking/store-name";
 import { guardNewFilters, withDeclaredRules } from "./declared-rules";
-import { findDroppedSettings, withUnfinishedReturn } from "./dropped-settings";
+import { findDroppedSettings, withUnfinishedReturn, writeSettings } from "./dropped-settings";
 import { readStored, warnOfUndeclaredSettings } from "./stored-settings";
 
 /** Adds the problems of the settings to the result of `check`. */
@@ -100,7 +99,7 @@ export async function createWithSettings(
   });
   const dropped = await findDroppedSettings(ctx, undefined, inputs, outs);
   if (!hasSettings && dropped.length === 0) return { id, outs };
-  return { id, outs: await new SettingsWriter(ctx, undefined, inputs, outs, dropped).writeAll() };
+  return { id, outs: await writeSettings(ctx, undefined, inputs, outs, dropped) };
 }
 
 /** Updates the bucket, then writes its settings unless they are current. */
@@ -136,7 +135,7 @@ export async function updateWithSettings(
     const dropped = await findDroppedSettings(ctx, olds, inputs, outs);
     if (!writes && dropped.length === 0) return { outs };
     uncertain.push(...dropped);
-    const written = await new SettingsWriter(ctx, olds, inputs, outs, dropped).writeAll();
+    const written = await writeSettings(ctx, olds, inputs, outs, dropped);
     return { outs: withUncertain(written, olds, uncertain) };
   } catch (error) {
     throw withProperties(error, (outputs) => withUncertain(outputs, olds, uncertain));
