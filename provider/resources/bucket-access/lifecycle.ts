@@ -358,17 +358,22 @@ async function isKeyRejected(ctx: RunContext, outputs: AccessOutputs): Promise<b
   return isManaged;
 }
 
-/** Grants after a completed revoke. A failure must not leave the revoked account in the state. */
+/** Grants after a completed revoke. */
 async function regrant(ctx: RunContext, inputs: CheckedInputs, olds: AccessOutputs): Promise<KnownAccount> {
   const { accountId, retiredAccounts } = olds;
   try {
     await releaseObjects(ctx, inputs, { name: inputs.name, accountId });
     return await grant(ctx, inputs, { waitingKeys: retiredAccounts, olds });
   } catch (error) {
-    if (error instanceof FailedResourceError) throw error;
-    const text = "The access now has no account. Run pulumi up to grant one.";
-    throw failedAccess(inputs, null, `${errorText(error)} ${text}`, error);
+    throw failureAfterRevoke(inputs, error);
   }
+}
+
+/** Pulumi keeps the old entry after a plain error, and the next update would then take its revoked key for a valid one. */
+function failureAfterRevoke(inputs: CheckedInputs, error: unknown): unknown {
+  if (error instanceof FailedResourceError) return error;
+  const text = "The access now has no account. Run pulumi up to grant one.";
+  return failedAccess(inputs, null, `${errorText(error)} ${text}`, error);
 }
 
 interface GrantOptions {
@@ -388,7 +393,7 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
   const resource = identifyAccess(inputs).id;
   const existing = await withStoreAddress(ctx, inputs, adoptedAccount(inputs));
   if (existing !== undefined) await requireUsableAddress(ctx, inputs, existing.granted);
-  const { earlierAttempt } = await prepareObjects(ctx, inputs, existing, options, lifecycle);
+  const { earlierAttempt, hasRevoked } = await prepareObjects(ctx, inputs, existing, options, lifecycle);
   // Even a failed call may create the account.
   if (existing === undefined) ctx.accounts.recordRequest(requestedAccount(inputs), resource);
   ctx.objectUsage.use(inputs.objects);
@@ -397,7 +402,10 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
     existing ??
     (await grantNewAccount(ctx, inputs, { earlierAttempt: isRetry }, lifecycle)
       .then((granted) => withOtherKey(ctx, inputs, granted, options.olds))
-      .catch((error: unknown) => recordFailedGrant(ctx, inputs, lifecycle, error)));
+      .catch((error: unknown) => recordFailedGrant(ctx, inputs, lifecycle, error))
+      .catch((error: unknown) => {
+        throw hasRevoked ? failureAfterRevoke(inputs, error) : error;
+      }));
   if (existing === undefined) {
     account.grantedAt = new Date().toISOString();
     ctx.accesses.of(inputs).expect({ hasNewKey: true });
@@ -413,6 +421,7 @@ async function grant(ctx: RunContext, inputs: CheckedInputs, options: GrantOptio
  * Records the coming grant in the Kubernetes objects.
  *
  * @returns `earlierAttempt` is true if the objects show that a killed run has already sent this grant.
+ * `hasRevoked` is true if the account in their status was revoked first. Under `--replace`, the state still has that one.
  */
 async function prepareObjects(
   ctx: RunContext,
@@ -420,8 +429,8 @@ async function prepareObjects(
   existing: KnownAccount | undefined,
   { waitingKeys = [], inState }: GrantOptions,
   lifecycle: AccessLifecycle | undefined,
-): Promise<{ earlierAttempt: boolean }> {
-  if (lifecycle === undefined) return { earlierAttempt: false };
+): Promise<{ earlierAttempt: boolean; hasRevoked: boolean }> {
+  if (lifecycle === undefined) return { earlierAttempt: false, hasRevoked: false };
   const { name } = inputs;
   const isAdopted = existing !== undefined;
   const rotates = inputs.rotation !== undefined || isAdopted;
@@ -436,21 +445,26 @@ async function prepareObjects(
   // GRPC-055: if only the object's status records an account, the state has lost its credentials, so it is revoked.
   const recorded = before.recordedAccountId;
   const isKnown = [existing, ...waitingKeys].some((account) => account?.accountId === recorded);
-  if (recorded !== undefined && !isKnown && before.blocked === undefined) {
+  const hasRevoked = recorded !== undefined && !isKnown && before.blocked === undefined;
+  if (hasRevoked) {
     // If Pods stop the revoke, the state must keep the account. Otherwise nothing would remove the object's finalizer.
     await guardLostKey(ctx, inputs).catch((error: unknown) => {
       throw failedAccess(inputs, { accountId: recorded, granted: null }, errorText(error), error);
     });
     await revokeOrphanInStatus(ctx, inputs, recorded);
-    // Clear the status, so that a later run does not repeat the revoke.
-    await lifecycle.revoked({ name, accountId: recorded });
-    before = await lifecycle.beforeGrant(requested);
+    try {
+      // Clear the status, so that a later run does not repeat the revoke.
+      await lifecycle.revoked({ name, accountId: recorded });
+      before = await lifecycle.beforeGrant(requested);
+    } catch (error) {
+      throw failureAfterRevoke(inputs, error);
+    }
   }
   if (before.blocked !== undefined) {
     const accountId = before.recordedAccountId;
     throw failedAccess(inputs, accountId === undefined ? null : { accountId, granted: null }, before.blocked);
   }
-  return { earlierAttempt: before.earlierAttempt === true };
+  return { earlierAttempt: before.earlierAttempt === true, hasRevoked };
 }
 
 /** Records a failed grant in the run and in the Kubernetes objects, and throws its error. */

@@ -295,13 +295,26 @@ describe("an interrupted rotation, on a real API server with a simulated engine"
       assert.deepEqual(await recorded(), [[old["accountId"], "active"]]);
     });
 
-    it("grants again if a --replace, which ends the key first, is repeated after a rejected grant", async () => {
-      const replace = () => claim.stack.up({ replace: urnEnds.access });
-      const result = await responding("received", "grant", denied, replace);
-      assertFailed(result, "DriverCallFailed", "not yours");
-      assert.deepEqual(fixture.driver.rpcs(), ["revoke", "grant"]);
-      assertSucceeded(await replace());
-      await assertOnly(old["accountId"]);
+    describe("after a --replace has revoked the key, and its grant was rejected", () => {
+      const replace = { replace: urnEnds.access };
+      beforeEach(async () => {
+        const result = await responding("received", "grant", denied, () => claim.stack.up(replace));
+        assertFailed(result, "DriverCallFailed", "not yours", "Run pulumi up to grant one");
+        assert.deepEqual(fixture.driver.rpcs(), ["revoke", "grant"]);
+      });
+
+      for (const [command, options] of Object.entries({
+        up: {},
+        "up --refresh": { refresh: true },
+        "up --replace": replace,
+      })) {
+        it(`grants again in ${command}`, async () => {
+          await claim.up(options);
+          await assertOnly(old["accountId"]);
+        });
+      }
+
+      it("leaves nothing in a destroy", destroyAll);
     });
 
     it("keeps the account in use when deleting one whose grant failed before a newer trigger", async () => {
