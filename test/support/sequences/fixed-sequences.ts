@@ -271,6 +271,11 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a new parent of a claim whose Secret also reads another bucket": `minio minio
     staging add-claim slot=a unprotected; staging add-claim slot=b access=ro delete=emptying; staging also-read slot=b of=a
     staging up; staging wrap slot=b; staging up-replace slot=a`,
+  "a killed rebuild that makes its retained bucket public": `minio minio
+    staging add slot=a; staging rebuild fault=kill at=2 setting=public-read`,
+  "a claim that is declared again under its name from before a rename": `minio minio
+    staging add-claim slot=b; staging up; staging wrap slot=b alias; staging up; staging remove slot=b
+    staging add-claim slot=b; staging up`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

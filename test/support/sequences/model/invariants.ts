@@ -389,7 +389,8 @@ function declaresDeletion({ stack, command }: Run, address: Address): boolean {
 function possibleDeclarations(run: Run, address: Address): BucketSpec[] {
   if (!mayUse(run, address)) return [];
   const programs = programsOf(run);
-  const known = [run.stack.state, run.stateAfter].flatMap((state) =>
+  // A killed rebuild has returned to its bucket before the state has an entry for it.
+  const known = [run.stack.state, run.stateAfter, run.stack.destroyed?.state ?? []].flatMap((state) =>
     declarationsFor(address, programs, state),
   );
   if (known.length > 0 || run.before.buckets.has(address)) return known;

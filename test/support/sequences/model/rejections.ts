@@ -243,6 +243,19 @@ const reasons: Readonly<Record<string, Reason>> = {
       }),
   },
 
+  "a claim returns to its name from before a rename, without an alias": {
+    error: /\[ForeignObject\] BucketClaim .* An earlier update renamed /,
+    applies: (run) =>
+      wanted(run).some(({ bucket }) =>
+        earlier(run).some(
+          ({ bucket: renamed }) =>
+            renamed.isClaim &&
+            renamed.aliases.includes(bucket.name) &&
+            !bucket.aliases.includes(renamed.name),
+        ),
+      ),
+  },
+
   "a revert keeps an explicit name that another resource requests again": {
     error: /\[DuplicateName\] (bucketName|name|existingBucketId) /,
     applies: (run) =>
