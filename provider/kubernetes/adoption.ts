@@ -1,6 +1,6 @@
 // The record on a Secret that a component shares with others. It lists the entries that the component manages.
 import { isRecord, mapValues, sha256 } from "../util/values";
-import { isJoinedView } from "./joined-secret";
+import { isJoinedView, joinedPrefix } from "./joined-secret";
 import { RejectedError } from "./kubernetes-error";
 import { describe, secretKind, type KubernetesObject } from "./object";
 
@@ -40,10 +40,11 @@ export function ownedKeys(secret: KubernetesObject): readonly string[] | undefin
 export function adoptionOf(secret: KubernetesObject): Adoption | undefined {
   const adoption = parse(secret);
   if (adoption !== undefined || !isAdopted(secret)) return adoption;
+  const [prefix, input] = isJoinedView(secret) ? [joinedPrefix, "joinSecret"] : ["", "adoptSecret"];
   throw new RejectedError(
     "ForeignObject",
-    `${describe(secretKind, secret.metadata)} has an invalid annotation ${adoptedAnnotation}, so its managed keys are ` +
-      "unknown. Remove all its pulumi-cosi/ annotations, and run `pulumi up --refresh` with adoptSecret.",
+    `${describe(secretKind, secret.metadata)} has an invalid annotation ${prefix}${adoptedAnnotation}, so its managed keys are ` +
+      `unknown. Remove all its ${prefix}pulumi-cosi/ annotations, and run \`pulumi up --refresh\` with ${input}.`,
   );
 }
 

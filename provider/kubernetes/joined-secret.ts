@@ -8,7 +8,7 @@ import { secretKind, type KubernetesObject } from "./object";
 import type { Transport } from "./transport";
 
 /** This is a stored format. */
-const joinedPrefix = "joined.";
+export const joinedPrefix = "joined.";
 
 /** A backup belongs to one component, so its annotations keep their names. */
 const exchanged = /^(joined\.)?pulumi-cosi\/(?!backup-of$|after-edit$)/;

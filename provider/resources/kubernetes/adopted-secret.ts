@@ -212,7 +212,7 @@ export async function prepareAdoptedWrite(
     dataOf(found),
     after.keys.filter((key) => own[key] === undefined),
   );
-  const dropped = Object.keys(ownValues(found, before, former?.data)).filter((key) => !(key in content.data));
+  const dropped = droppedKeys(found, before, former?.data, content.data);
   const saved = dropped.length === 0 ? {} : dataOf(await readBackup(client, found));
   const patch = {
     metadata: {
@@ -264,6 +264,16 @@ export async function isDispensable(
   if (record.created !== true || Object.keys(dataOf(found)).some((key) => own[key] === undefined))
     return false;
   return (await readBackup(client, found)) === undefined;
+}
+
+/** The entries that a write of `next` removes, or restores from the backup. The state may be older, and have others. */
+export function droppedKeys(
+  found: KubernetesObject,
+  record: Adoption,
+  written: Written["data"],
+  next: DataObjectContent["data"],
+): string[] {
+  return Object.keys(ownValues(found, record, written)).filter((key) => !(key in next));
 }
 
 /** The managed keys to which others have written values. */

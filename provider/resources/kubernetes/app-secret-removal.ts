@@ -18,6 +18,7 @@ import { stringAt } from "../../kubernetes/fields";
 import { sameValue } from "../../util/values";
 import {
   currentRecord,
+  droppedKeys,
   editedKeys,
   endAdoption,
   isDispensable,
@@ -35,6 +36,7 @@ import type { AppSecretOutputs } from "./app-secret";
 import { rememberEntries } from "./app-secret-entries";
 import { contentOf, isOwnSecret } from "./app-secret-owner";
 import { continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
+import { laterWriteOf } from "./disabled-key";
 import { foreignSecretError } from "./foreign-secret";
 import { withKeyTimes } from "./key-annotations";
 import { requireRestorableEntries } from "./restorable-entries";
@@ -130,10 +132,15 @@ async function release(
   const edited = editedKeys(found, record, data);
   const annotations = ownAnnotations(found.metadata.annotations);
   const since = annotations[overwrittenAnnotation] ?? (await overwrittenSince(client, found, record, data));
-  // An edited value stays, whatever the backup has.
-  const unedited = Object.keys(data).filter((key) => !edited.includes(key));
+  const lastWritten = { ...removed, ...(await laterWriteOf(client, found, removed)) };
   const access = ctx.accesses.at(stringAt(history.inputs, "resource") ?? removed.resource);
-  await requireRestorableEntries(ctx, client, [found, removed], unedited, access);
+  await requireRestorableEntries(
+    ctx,
+    client,
+    [found, lastWritten],
+    droppedKeys(found, record, data, {}),
+    access,
+  );
   // Two cases need no check of the Pods here. If the component only moves to another Secret, its key is not revoked. If
   // somebody has edited its values, the time of the adoption no longer shows which key a Pod has, so the delete of the
   // access decides, as in any other removal.

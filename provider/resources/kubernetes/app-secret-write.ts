@@ -9,6 +9,7 @@ import type { RunContext } from "../../run/context";
 import { requireNoAdministratorEntry } from "./administrator-secret";
 import {
   currentRecord,
+  droppedKeys,
   isShared,
   prepareAdoptedWrite,
   recordOfForeignSecret,
@@ -57,7 +58,7 @@ export async function prepareWrite(
   if (isForeign)
     requireNoOldKeyLeft(ctx, found, inputs, access, { hadKey: hasStateEntry || record.keys.length > 0 });
   if (olds !== undefined) {
-    const dropped = Object.keys(olds.data).filter((key) => !(key in content.data));
+    const dropped = droppedKeys(found, record, olds.data, content.data);
     await requireRestorableEntries(ctx, client, [found, olds], dropped, access);
   }
   // The last of two components to leave deletes a Secret that either has created.

@@ -51,7 +51,7 @@ import { removeSecret } from "./app-secret-removal";
 import { announceRestart, continueRestart, restartDrift, withPendingRestart } from "./app-secret-restart";
 import { joinChangeProblem, sharingProblem } from "./app-secret-sharing";
 import { prepareWrite } from "./app-secret-write";
-import { earlierKeysAfterWrite, hasOtherDriver, type EarlierKeysOutput } from "./disabled-key";
+import { earlierKeysAfterWrite, hasOtherDriver, laterWriteOf, type EarlierKeysOutput } from "./disabled-key";
 import { hasOutdatedKeyTimes, keyAnnotationRecord, withKeyTimes } from "./key-annotations";
 import {
   existingRoleOutput,
@@ -183,10 +183,18 @@ export function createProvider(ctx: RunContext) {
     let live: KubernetesObject | undefined;
     let takesOver = false;
     try {
-      live = await writeDataObject(client, secretFormat, content, olds, (found) => {
+      live = await writeDataObject(client, secretFormat, content, olds, async (found) => {
         takesOver = olds === undefined && isAdopted(found);
         Object.assign(written, writtenChecksum(olds, inputs, decoded(secretFormat, found)));
-        const write = { inputs, content, olds, access, hasStateEntry: history.stored !== undefined };
+        const lastWritten = olds && { ...olds, ...(await laterWriteOf(client, found, olds)) };
+        Object.assign(written, select({ ...lastWritten }, ["__earlierKeys"]));
+        const write = {
+          inputs,
+          content,
+          olds: lastWritten,
+          access,
+          hasStateEntry: history.stored !== undefined,
+        };
         return prepareWrite(ctx, client, found, write);
       });
       const facts = { access, takesOver, former: olds };
@@ -295,6 +303,7 @@ export function createProvider(ctx: RunContext) {
       const liveEntries = Object.entries(decoded(secretFormat, found)).filter(([key]) => key in props.data);
       return outputsOf({
         ...props,
+        ...(await laterWriteOf(client, found, props)),
         // The values that others have written to a shared Secret are theirs, and must not be copied into the state.
         data: isExclusive(found, props) ? Object.fromEntries(liveEntries) : writtenData(found, props),
         ...recordOf(found),

@@ -3,11 +3,13 @@
  * restoring it would lock the application out.
  *
  * A store also rejects the keys of other services, and those must be restored. So each write tries the keys in the
- * backup, and the state records which of them have worked at this store, or may have.
+ * backup, and the state records which of them have worked at this store, or may have. If the state lacks the write that
+ * overwrote a key, as after the import of an older state, that key may have worked too.
  */
 import type { DriverReference } from "../../driver/reference";
 import { backupOf, isAdopted, wasCreatedByComponent } from "../../kubernetes/adoption";
 import type { KubernetesClient } from "../../kubernetes/client";
+import type { DataObjectContent } from "../../kubernetes/data-object-format";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { overwrittenValues, type KeyParts } from "../../kubernetes/old-key-entries";
@@ -21,7 +23,7 @@ import { tryEarlierKey } from "../bucket-access/checking/earlier-key-trial";
 import { overrideVariable, type KeyTrial } from "../bucket-access/checking/key-verifier";
 import { sameReference } from "../driver/driver-reference";
 import { goneConfirmation } from "../store/gone-store";
-import { savedValues } from "./adopted-secret";
+import { savedValues, writtenData } from "./adopted-secret";
 import { ownKeyOf, standardEntriesOf, type EntryInputs } from "./app-secret-entries";
 import { declaredKeyOf } from "./declared-key";
 
@@ -32,8 +34,8 @@ export interface EarlierKeysOutput {
 
 /** This is a stored format. */
 interface EarlierKeys {
-  /** A `destroy` runs no program, and gives the Secret no other way to the store. */
-  readonly driver: DriverReference;
+  /** A `destroy` runs no program, and gives the Secret no other way to the store. Absent until a write records a key. */
+  readonly driver?: DriverReference | undefined;
   /** The identity of the store, if the driver reports one. */
   readonly store?: string | undefined;
   readonly keys: readonly EarlierKey[];
@@ -44,7 +46,7 @@ interface EarlierKey {
   readonly secretEntries: readonly string[];
   /** The secret of `existingAccount`, if the component's entries do not show its place in the backup. */
   readonly secret?: string | undefined;
-  /** The store's responses proved nothing when the key was overwritten, and the store has not accepted it since. */
+  /** The key's trial at its overwrite proved nothing or is not in the state, and the store has not accepted it since. */
   readonly isUnverified?: true | undefined;
 }
 
@@ -75,8 +77,7 @@ export async function earlierKeysAfterWrite(
 ): Promise<EarlierKeysOutput> {
   const { current } = write.access;
   const driver = current?.driver?.reference;
-  const isOfUser = isAdopted(live) && !wasCreatedByComponent(live);
-  if (driver === undefined || !isOfUser || !("AWS_SECRET_ACCESS_KEY" in standardEntriesOf(secret))) return {};
+  if (driver === undefined || !mayHaveEarlierKeys(live, secret)) return {};
   const before = earlierKeysIn(secret);
   const recorded = new Map(before?.keys.map((key) => [key.id, key]));
   // A failed step would keep a replaced key valid. The record stays as it is, and the next write reads the backup again.
@@ -108,6 +109,52 @@ export async function earlierKeysAfterWrite(
   const store = ctx.bucketRecords.get(driver, current?.buckets[0] ?? "")?.store?.identity ?? before?.store;
   const stored: EarlierKeys = { driver, store, keys: [...recorded.values()] };
   return recorded.size === 0 ? {} : { __earlierKeys: JSON.stringify(stored) };
+}
+
+function mayHaveEarlierKeys(live: KubernetesObject, secret: EntryInputs): boolean {
+  const isOfUser = isAdopted(live) && !wasCreatedByComponent(live);
+  return isOfUser && "AWS_SECRET_ACCESS_KEY" in standardEntriesOf(secret);
+}
+
+/**
+ * Returns what the state lacks of the component's last write, after a killed run or the import of an older state: its
+ * entries, its key, and the keys that it has overwritten.
+ */
+export async function laterWriteOf(
+  client: KubernetesClient,
+  found: KubernetesObject,
+  stored: DataObjectContent & EntryInputs & EarlierKeysOutput,
+): Promise<Partial<Pick<EntryInputs, "data" | "__standardData">> & EarlierKeysOutput> {
+  if (!mayHaveEarlierKeys(found, stored)) return {};
+  const data = writtenData(found, stored);
+  const { __standardData: standard } = stored;
+  const later = { data, ...(standard && { __standardData: { ...standard, ...laterKeyIn(data, stored) } }) };
+  const isAdded = (entry: string) => !Object.hasOwn(stored.data, entry);
+  if (!Object.keys(data).some(isAdded)) return later;
+  const before = earlierKeysIn(stored);
+  const recorded = new Map(before?.keys.map((key) => [key.id, key]));
+  const overwritten = keysIn(later, await savedValues(client, found), []).filter(
+    ({ id, idEntries, secretEntries }) =>
+      !recorded.has(id) && idEntries.some(isAdded) && secretEntries.some(isAdded),
+  );
+  if (overwritten.length === 0) return later;
+  for (const [id, candidates] of Map.groupBy(overwritten, (key) => key.id))
+    recorded.set(id, { ...recordOf(id, candidates), isUnverified: true });
+  const earlier: EarlierKeys = { ...before, keys: [...recorded.values()] };
+  return { ...later, __earlierKeys: JSON.stringify(earlier) };
+}
+
+/** The standard entries of the key that `data` has in the place of the stored one. It lacks the parts that are the same. */
+function laterKeyIn(data: Data, stored: EntryInputs): Data {
+  const overwrite = { written: stored.data, key: ownKeyOf(stored), earlier: data };
+  const names = { id: "AWS_ACCESS_KEY_ID", secret: "AWS_SECRET_ACCESS_KEY" };
+  return Object.fromEntries(
+    (["id", "secret"] as const).flatMap((part) =>
+      overwrittenValues(overwrite, part)
+        .filter(({ entry, value }) => data[entry] !== stored.data[entry] && value !== overwrite.key[part])
+        .map(({ value }) => [names[part], value] as const),
+    ),
+  );
 }
 
 function recordOf(id: string, keys: readonly SavedKey[]): EarlierKey {
@@ -153,12 +200,14 @@ export function hasOtherDriver(stored: EarlierKeysOutput, { current }: AccessRec
 export async function requireRestorableKey(
   ctx: RunContext,
   client: KubernetesClient,
-  secret: KubernetesObject,
-  stored: EntryInputs & EarlierKeysOutput,
+  [secret, stored]: readonly [KubernetesObject, EntryInputs & EarlierKeysOutput],
   restored: readonly string[],
+  { current }: AccessRecord,
 ): Promise<void> {
   const earlier = earlierKeysIn(stored);
   if (earlier === undefined || restored.length === 0) return;
+  const driver = earlier.driver ?? current?.driver?.reference;
+  if (driver === undefined && process.env[overrideVariable] === "false") return;
   const saved = await savedValues(client, secret);
   const keys = keysIn(stored, select(saved, restored) as Data, earlier.keys);
   for (const { id, secretEntries, isUnverified } of earlier.keys) {
@@ -167,13 +216,14 @@ export async function requireRestorableKey(
     );
     // With `existingAccount`, the Secret may have that key already.
     if (candidates.length === 0 || candidates.some((key) => key.value === ownKeyOf(stored).secret)) continue;
+    if (driver === undefined) throw notTried(secret, entriesOf(candidates));
     const gone = earlier.store === undefined ? undefined : goneConfirmation(earlier.store);
     // One throttled or lost request must not stop a removal.
     const repeats = isUnverified !== true && gone?.isConfirmed !== true;
     const tried = await Promise.all(
       candidates.map(async (key) => ({
         ...key,
-        trial: await tryKey(ctx, earlier.driver, stored, key, repeats),
+        trial: await tryKey(ctx, driver, stored, key, repeats),
       })),
     );
     if (tried.some(({ trial }) => trial === undefined || trial.isRejected === false || trial.lacksBucket))
@@ -198,6 +248,23 @@ export async function requireRestorableKey(
       unknown ? gone?.advice : isUnverified && repeatWith(overrideVariable, "false", ifForeign),
     );
   }
+}
+
+function notTried(secret: KubernetesObject, entries: string[]): RejectedError {
+  const [own, backup] = [secret.metadata, backupOf(secret)].map((one) => describe(secretKind, one));
+  return new RejectedError("OldKeyRejected", [
+    `${own} was not restored, because the state is older than the update that overwrote its earlier key in ` +
+      `${entries.join(", ")}, and cannot try that key.`,
+    step(
+      `If you have disabled it, put a working key into those entries of ${backup}, from which the values are restored.`,
+      {
+        do: "correctBackup",
+        ...backupOf(secret),
+        entries,
+      },
+    ),
+    repeatWith(overrideVariable, "false", "To restore them without a check, repeat the command with"),
+  ]);
 }
 
 function notRestored(

@@ -1,5 +1,6 @@
 // Decides whether a component may adopt a Secret that the stack does not own (DATA-007).
 import { isImmutable } from "../../kubernetes/data-object-format";
+import { isJoinedView } from "../../kubernetes/joined-secret";
 import { RejectedError } from "../../kubernetes/kubernetes-error";
 import { describe, pathOf, secretKind, type KubernetesObject } from "../../kubernetes/object";
 import { ownerAnnotation, stackIdOf } from "../../kubernetes/ownership";
@@ -109,7 +110,9 @@ export function adoptionObstacle(found: KubernetesObject): { reason: string; rem
   if (stack !== undefined) {
     return cannot(
       `it was written by ${stack}, with another state or Driver`,
-      "if no stack manages it any more, remove its pulumi-cosi/ annotations and set adoptSecret: true",
+      isJoinedView(found)
+        ? "if no stack manages those entries any more, remove its joined.pulumi-cosi/ annotations"
+        : "if no stack manages it any more, remove its pulumi-cosi/ annotations and set adoptSecret: true",
     );
   }
   if (deletionTimestamp !== undefined) return cannot("it is being deleted");

@@ -28,7 +28,7 @@ export async function requireRestorableEntries(
 ): Promise<void> {
   try {
     await requireRestorableLogin(ctx, client, found, stored, restored);
-    await requireRestorableKey(ctx, client, found, stored, restored);
+    await requireRestorableKey(ctx, client, [found, stored], restored, access);
   } catch (error) {
     const isStop = error instanceof CosiError && ["RoleDisabled", "OldKeyRejected"].includes(error.errorCode);
     if (!isStop || !endsLeakedKey(access)) throw error;

@@ -306,6 +306,33 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "the revert of a failed replacement of a renamed, unprotected bucket": `minio minio
     staging add slot=a unprotected app delete=emptying; staging up-once; staging rename slot=a alias; staging up-once
     staging change-bucket slot=a bucket=logs; staging up-failing-rollout`,
+  "the import of a state from before other entries overwrote a disabled key": `minio minio
+    staging admin-create-old-keys; staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging toggle-own-entries; staging admin-disable-old-keys; staging import-state age=1`,
+  "an update that would restore a disabled key whose overwrite an imported state lacks": `minio minio
+    staging admin-create-old-keys; staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging toggle-own-entries; staging admin-disable-old-keys; staging toggle-own-entries
+    staging import-state age=1`,
+  "a destroy that would restore a disabled key whose overwrite an imported state lacks": `minio minio
+    staging admin-create-old-keys; staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once
+    staging toggle-own-entries; staging admin-disable-old-keys; staging import-and-destroy age=1`,
+  "the import of a state from before a rotation, and an update that would restore a disabled key": `minio minio
+    staging admin-create-old-keys; staging add slot=a app; staging toggle-adopted-secret slot=a; staging toggle-own-entries
+    staging admin-disable-old-keys; staging change-trigger of=a; staging up; staging toggle-own-entries
+    staging import-state age=1`,
+  "a destroy with an older state that cannot try an overwritten key": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once; staging toggle-own-entries; staging up
+    staging import-and-destroy age=1`,
+  "the import of a state from before a database joined a Secret": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once; staging toggle-joined-database
+    staging up; staging import-state age=1`,
+  "the import of a state from before a failed update joined a database to a Secret": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once; staging toggle-joined-database
+    staging up-failing-step at=3 of=access then=edit; staging import-state age=1`,
+  "the revert of a failed update whose key could also set a retention": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging set-rotation of=a wait=0
+    staging follow-producer mode=wo; staging admin-copy-key; staging change-limit slot=a limit=backup; staging up-once
+    staging start-pods of=a kind=plain; staging up`,
   "the revert of a new name whose rollout has failed": `minio minio
     staging add slot=a app; staging up; staging change-bucket slot=a bucket=photos; staging up-failing-rollout`,
   "the switch of an adopter to another stack's bucket, and back": `minio minio
@@ -819,6 +846,8 @@ export const searchSequences: Readonly<Record<string, string>> = {
  * accepts any such stop. The tests accept only these, so that a sequence that succeeds unaided continues to do so.
  */
 export const recoveryStops: Readonly<Record<string, readonly string[]>> = {
+  "the import of a state from before a database joined a Secret": ["ForeignObject"],
+  "the import of a state from before a failed update joined a database to a Secret": ["ForeignObject"],
   "the delete of a moved bucket whose name is the same in both stores, while the old store is down": [
     "OwnershipUnclear",
   ],

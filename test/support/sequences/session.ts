@@ -3,7 +3,7 @@ import type { Invocation, StackExecutor, StateResource } from "./executors/execu
 import type { ApplicationKind } from "./holders/fake-application";
 import { secretOf } from "./holders/key-history";
 import type { Timeline } from "./holders/timeline";
-import { existingPrefix, pathOf } from "./model/adopted-secrets";
+import { existingPrefix, pathOf, secretsOf } from "./model/adopted-secrets";
 import { declarationsOf, workloadName } from "./model/declarations";
 import {
   accessAt,
@@ -23,7 +23,7 @@ import {
 } from "./model/program";
 import { intendedMoves, recordBuckets } from "./model/left-data";
 import { changesIdentity } from "./model/replacements";
-import { existingData } from "./model/secret-entries";
+import { existingData, writers } from "./model/secret-entries";
 import { actionsIn, shownActions, type ActionOf } from "./model/shown-advice";
 import {
   addressOf,
@@ -268,8 +268,10 @@ export class Session {
   async #import({ restore, buckets, accepted, confirmedNames, ...imported }: Backup): Promise<void> {
     await restore();
     const { state, forgottenSecrets } = this.model;
-    for (const path of state.map(pathOf)) forgottenSecrets.add(path);
-    for (const path of imported.state.map(pathOf)) forgottenSecrets.delete(path);
+    for (const kind of writers) {
+      for (const path of secretsOf(kind, state)) forgottenSecrets.add(`${kind} ${path}`);
+      for (const path of secretsOf(kind, imported.state)) forgottenSecrets.delete(`${kind} ${path}`);
+    }
     const isHandedOver = (entry: StateResource) =>
       imported.state.some((each) => pathOf(each) === pathOf(entry) && each.urn !== entry.urn);
     this.model.handedOverSecrets = new Set(state.filter(isHandedOver).map(pathOf));

@@ -10,7 +10,7 @@ import {
   type Place,
   type Program,
 } from "../model/program";
-import { covers, rightsOf } from "../model/rights";
+import { isNarrower } from "../model/rights";
 import type { Login } from "../model/secret-entries";
 import {
   addressOf,
@@ -176,7 +176,7 @@ export class KeyHistory {
       return;
     }
     record.triggerChanged ||= access.rotations > 0 && grantedTo.rotations !== access.rotations;
-    record.rightsLost ||= !covers(rightsOf(access), rightsOf(grantedTo));
+    record.rightsLost ||= isNarrower(access, grantedTo);
     // An absent input does not end the overlap of a key that already waits.
     const { shortestOverlapHours: shortest = Infinity } = record;
     const isWaiting = isListed(stack.state) && !stack.hasImported;

@@ -10,6 +10,7 @@ import {
   loginsIn,
   ownEntries,
   writerOf,
+  writers,
   type Data,
   type Writer,
 } from "./secret-entries";
@@ -40,10 +41,17 @@ export const adoptionInvariants: Readonly<Record<string, (run: Run) => Iterable<
       if (!Object.values(backup ?? {}).every(isForeign))
         yield `the backup of ${path} has a component's value`;
       if (!isConclusive(run) || stateAfter.some((entry) => pathOf(entry) === path)) continue;
-      if (isOutOfReach(run, path) && isDeepStrictEqual(data, earlier)) continue;
-      if (!isDeepStrictEqual(data, foreign)) yield `${path} was released with ${JSON.stringify(data)}`;
-      if (after.secrets.has(path) && Object.keys(foreign).length === 0) yield `${path} remains, and is empty`;
-      if (backup !== undefined) yield `the backup of ${path} remains`;
+      const orphans = Object.entries(earlier).filter((entry) => {
+        const kind = writerOf(entry);
+        return kind !== undefined && data[entry[0]] === entry[1] && isOutOfReach(run, path, kind);
+      });
+      const expected = { ...foreign, ...Object.fromEntries(orphans) };
+      if (!isDeepStrictEqual(data, expected)) yield `${path} was released with ${JSON.stringify(data)}`;
+      if (isOutOfReach(run, path, "bucket") && isDeepStrictEqual(data, earlier)) continue;
+      if (after.secrets.has(path) && Object.keys(expected).length === 0)
+        yield `${path} remains, and is empty`;
+      if (backup !== undefined && !orphans.some((entry) => writerOf(entry) === "bucket"))
+        yield `the backup of ${path} remains`;
     }
   },
 
@@ -59,13 +67,13 @@ export const adoptionInvariants: Readonly<Record<string, (run: Run) => Iterable<
   *"each component of a shared Secret writes and removes only its own entries"(run) {
     const { stack, before, after, stateAfter, result } = run;
     for (const [path, data] of sharedIn(after.secrets)) {
-      for (const kind of ["bucket", "database"] as const) {
+      for (const kind of writers) {
         const [was, is] = [before, after].map(({ secrets }) => loginsIn(secrets.get(path))[kind]);
         const stays = secretsOf(kind, stateAfter).includes(path);
         if (stays && was !== undefined && is === undefined && result.status !== "killed")
           yield `${path} lost the login of its ${kind}`;
         const left = Object.entries(data).filter((entry) => writerOf(entry) === kind);
-        if (!stays && left.length > 0 && isConclusive(run) && !isOutOfReach(run, path))
+        if (!stays && left.length > 0 && isConclusive(run) && !isOutOfReach(run, path, kind))
           yield `${path} keeps ${left.map(([name]) => name).join(", ")} of a ${kind} that has left`;
       }
     }
@@ -91,7 +99,7 @@ export const adoptionInvariants: Readonly<Record<string, (run: Run) => Iterable<
     const { before, after, stateAfter } = run;
     const revoked = [...before.accounts].filter((account) => !after.accounts.has(account));
     for (const [path, data] of sharedIn(after.secrets)) {
-      if (secretsOf("bucket", stateAfter).includes(path) || isOutOfReach(run, path)) continue;
+      if (secretsOf("bucket", stateAfter).includes(path) || isOutOfReach(run, path, "bucket")) continue;
       if (revoked.some((account) => partsOf(account)[1] === keyIn(data).id))
         yield `${path} keeps a revoked key`;
     }
@@ -147,9 +155,9 @@ function sharedIn(secrets: Secrets): [path: string, data: Data][] {
   return [...secrets].filter(([path]) => path.includes(`/${existingPrefix}`) && !path.endsWith(backupSuffix));
 }
 
-function isOutOfReach(run: Run, path: string): boolean {
+function isOutOfReach(run: Run, path: string, kind: Writer): boolean {
   return (
-    knownFaults.importOrphansSecret.explains(run, path) ||
+    knownFaults.importOrphansSecret.explains(run, path, kind) ||
     knownFaults.importHidesNewWriter.explains(run, path) ||
     !path.startsWith(run.stack.name)
   );

@@ -7,7 +7,7 @@ import { namesWithGap } from "./gaps";
 import { knownFaults } from "./known-faults";
 import { mayUse } from "./ownership";
 import { accessAt, bucketIn, placesOf, type RotationSpec } from "./program";
-import { covers, rightsOf } from "./rights";
+import { isNarrower } from "./rights";
 import { copyEntry, isForeign, keyIn, loginsIn } from "./secret-entries";
 import {
   isConclusive,
@@ -323,8 +323,7 @@ function isTriggered({ stack }: Run, { place, grantedTo }: OldKey): boolean {
 function mustEnd(run: Run, key: OldKey): boolean {
   const access = accessAt(run.stack.program, key.place) ?? key.grantedTo;
   const isKnown = (access.pastedKey ?? key.grantedTo.pastedKey) === undefined && !access.hasClass;
-  const isNarrowed =
-    isKnown && restartsOf(run, key) !== "never" && !covers(rightsOf(access), rightsOf(key.grantedTo));
+  const isNarrowed = isKnown && restartsOf(run, key) !== "never" && isNarrower(access, key.grantedTo);
   return isTriggered(run, key) || isNarrowed;
 }
 

@@ -7,7 +7,7 @@ import { elements } from "../stores/xml";
 import type { BucketSpec } from "./program";
 import { isDisposable, wasDeclaredBeforeFailure, isForcedOnPurpose } from "./replacements";
 import { covers } from "./rights";
-import { keyIn } from "./secret-entries";
+import { keyIn, type Writer } from "./secret-entries";
 import { declarationsFor, partsOf, type Address, type Key, type Run, isAccountOf } from "./world";
 
 interface Exemption {
@@ -88,8 +88,8 @@ export const knownFaults = {
     sequence: `minio minio
       staging add slot=b; staging up; staging add slot=a app; staging toggle-adopted-secret slot=a; staging up
       staging import-and-destroy age=1`,
-    /** @param path An adopted Secret that still has a component's key. */
-    explains: ({ stack }: Run, path: string) => stack.forgottenSecrets.has(path),
+    /** @param path An adopted Secret that still has the key of that kind of component. */
+    explains: ({ stack }: Run, path: string, kind: Writer) => stack.forgottenSecrets.has(`${kind} ${path}`),
   },
 
   importHidesNewWriter: {

@@ -1,7 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { ownerOf } from "../../../../provider/contracts/metadata";
 import { recordedOwner } from "../stores/test-store";
-import { releasesHeldSecret } from "./adopted-secrets";
+import { releasesHeldSecret, pathOf } from "./adopted-secrets";
 import { copiedKeys, hasCutOffHolders, mayFailForHolders } from "./held-keys";
 import {
   accessesOf,
@@ -17,7 +17,7 @@ import {
 } from "./program";
 import { namesRetainedBucket } from "./retained-data";
 import { mayKeepName, mayLeaveData } from "./left-data";
-import { copyEntry } from "./secret-entries";
+import { copyEntry, writerOf } from "./secret-entries";
 import { hasLostRecord, mayGainRights } from "./ownership";
 import { changesIdentity, isForced, successorOf } from "./replacements";
 import { fieldOf, isSupported } from "./settings";
@@ -138,6 +138,18 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a Secret would get back a rejected key that it had while the store was down": {
     error: /\[OldKeyRejected\] .*never seen to accept/,
     applies: ({ stack }) => JSON.stringify(stack.state).includes("isUnverified"),
+  },
+
+  "a Secret would get back a key whose overwrite an older state lacks": {
+    error: /\[OldKeyRejected\] .*cannot try that key/,
+    applies: ({ stack, before }) =>
+      JSON.stringify(stack.state).includes("isUnverified") ||
+      stack.state.some((entry) =>
+        Object.entries(before.secrets.get(pathOf(entry)) ?? {}).some(
+          (live) =>
+            writerOf(live) === "bucket" && !JSON.stringify(entry.outputs["data"] ?? {}).includes(live[0]),
+        ),
+      ),
   },
 
   "the store has moved": {

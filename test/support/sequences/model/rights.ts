@@ -21,6 +21,13 @@ export function rightsOf({ mode, limit }: Terms): Right[] {
   ];
 }
 
+/** True if the later terms lack a right of the earlier ones. That includes setting a retention, which no probe tries. */
+export function isNarrower(later: Terms, earlier: Terms): boolean {
+  const setsRetention = ({ mode, limit }: Terms) =>
+    mode !== "ro" && limit !== undefined && "allowRetention" in limits[limit];
+  return !covers(rightsOf(later), rightsOf(earlier)) || (setsRetention(earlier) && !setsRetention(later));
+}
+
 /** True if a key with the first rights in a bucket can do everything that the second rights allow. */
 export function covers(held: readonly Right[] | undefined, wanted: readonly Right[]): boolean {
   return wanted.every((right) => held?.some((each) => each === right || each === wider[right]));

@@ -3,7 +3,8 @@
 export type Data = Readonly<Record<string, string>>;
 
 /** The kinds of components that can share a Secret. */
-export type Writer = "bucket" | "database";
+export const writers = ["bucket", "database"] as const;
+export type Writer = (typeof writers)[number];
 
 /** `<account> <secret>`. */
 export type Login = `${string} ${string}`;

@@ -91,7 +91,7 @@ export interface StackModel {
   hasImported: boolean;
   /** An update with `--target` has run since the last update of the whole program. */
   hasTargeted: boolean;
-  /** The Secrets, as `<namespace>/<name>`, that an import has removed from the state. */
+  /** The Secrets that an import has removed from the state, as `<kind of component> <namespace>/<name>`. */
   readonly forgottenSecrets: Set<string>;
   /** The Secrets that the last imported state has under another resource than the state before it. */
   handedOverSecrets: ReadonlySet<string>;

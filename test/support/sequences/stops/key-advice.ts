@@ -96,6 +96,13 @@ export const keyAdvice: readonly Advice[] = [
     user.options = { ignoresPods: true };
     return true;
   }),
+  // Only an outdated state may be unable to try the key that the user has put into the backup.
+  on("repeatWith", ({ stop, variables }, { variable, value }) => {
+    if (variable !== "PULUMI_COSI_VERIFY_CREDENTIALS" || !stop.error.includes("cannot try that key"))
+      return false;
+    variables[variable] = value;
+    return true;
+  }),
   on("refresh", (user) => {
     user.options = { command: "up", refresh: true };
     return true;
