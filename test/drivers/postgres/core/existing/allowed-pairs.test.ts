@@ -33,6 +33,7 @@ describe("the list of existing databases", () => {
       [isNamed(list, named), isNamed(list, other), isAllowed(list, other)],
       [true, false, true],
     );
+    assert.ok(!isNamed(list, { database: "undefined", role: "undefined" }));
   });
 
   it("accepts the entry that an error prints, whatever the names are", () => {
