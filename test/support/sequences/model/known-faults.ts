@@ -112,10 +112,12 @@ export const knownFaults = {
     sequence: `minio minio
       staging add slot=a app; staging add slot=b app; staging up; staging move-store copy=tags; staging up-accepting-store
       staging rotate slot=b; staging up; staging move-store; staging up-accepting-store`,
-    explains({ result, keyLocations }: Run, account: Address) {
+    explains({ command, result, keyLocations }: Run, account: Address) {
       const warning = `[WrongStore] This access has moved, and the keys of account ${partsOf(account)[1]} `;
-      // At a `WrongStore` stop, the Secret of the moved access can still have the old key.
+      // At a `WrongStore` stop, the Secret of the moved access can still have the old key. So can a workload whose
+      // rollout has failed.
       const isReplaced =
+        command.failsRollout === true ||
         result.output.includes("error: [WrongStore] ") ||
         !keyLocations.some(({ key }) => key.account === account);
       return result.status !== "succeeded" && result.output.includes(warning) && isReplaced;
