@@ -333,6 +333,10 @@ export const searchSequences: Readonly<Record<string, string>> = {
     staging add slot=a app; staging toggle-adopted-secret slot=a; staging set-rotation of=a wait=0
     staging follow-producer mode=wo; staging admin-copy-key; staging change-limit slot=a limit=backup; staging up-once
     staging start-pods of=a kind=plain; staging up`,
+  "a scheduled rotation in the revert of a failed removal, beside a stuck Pod without a key": `minio minio
+    staging add slot=a app; staging toggle-adopted-secret slot=a; staging up-once; staging start-pods of=a kind=keyless stalls
+    staging set-rotation of=a days=1; staging up-once; staging wait hours=25; staging remove slot=a
+    staging up-failing-step at=3 then=retry`,
   "the revert of a new name whose rollout has failed": `minio minio
     staging add slot=a app; staging up; staging change-bucket slot=a bucket=photos; staging up-failing-rollout`,
   "the switch of an adopter to another stack's bucket, and back": `minio minio

@@ -6,7 +6,7 @@ import { secretsOf } from "./adopted-secrets";
 import { namesWithGap } from "./gaps";
 import { knownFaults } from "./known-faults";
 import { mayUse } from "./ownership";
-import { accessAt, bucketIn, placesOf, type RotationSpec } from "./program";
+import { accessAt, bucketIn, continues, placesOf, type RotationSpec } from "./program";
 import { isNarrower } from "./rights";
 import { copyEntry, isForeign, keyIn, loginsIn } from "./secret-entries";
 import {
@@ -140,7 +140,10 @@ function objectionToEnding(
   }
   // A bucket may be deleted right after its access, so that wait includes the Pods without a key.
   const mayLoseBucket = key.accessRemoved === true || isDeletedFirst;
-  const leaving = (mayLoseBucket ? users : holders).filter(({ isLeaving }) => isLeaving);
+  // The revert of a failed removal keeps the bucket.
+  const access = run.command.command === "destroy" ? undefined : accessAt(run.stack.program, key.place);
+  const isBack = access !== undefined && continues(access, key.grantedTo) && !isDeletedFirst;
+  const leaving = (mayLoseBucket && !isBack ? users : holders).filter(({ isLeaving }) => isLeaving);
   if (mayLoseBucket) {
     if (run.command.unreachable === "cluster") return undefined;
     const misled = holders.filter((holder) => isRestoredFor(run, holder));
