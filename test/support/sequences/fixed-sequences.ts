@@ -276,6 +276,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a claim that is declared again under its name from before a rename": `minio minio
     staging add-claim slot=b; staging up; staging wrap slot=b alias; staging up; staging remove slot=b
     staging add-claim slot=b; staging up`,
+  "a refresh that finds two strangers' buckets, of which one stops the update": `minio minio
+    staging add slot=a setting=expire-by-tag app; staging add slot=b; staging up-once; staging admin-recreate slot=a
+    staging admin-recreate slot=b; staging up refresh`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

@@ -191,7 +191,8 @@ export const bucketAdvice: readonly Advice[] = [
     return bucket?.isOwn === true;
   }),
   on("startAnew", async (user, { bucketId: name }) => {
-    if (name === undefined) return false;
+    // The warning about another bucket has a step with the same text.
+    if (name === undefined || !user.stop.error.includes(name)) return false;
     const bucket = inspectBucket(user, name);
     return (
       bucket?.isOwn === false &&
