@@ -6,7 +6,7 @@ import { formatOrigin, originOf, parseOrigin } from "../../contracts/origin";
 import { isReleasedBy, resourceDigest } from "../../contracts/resumption";
 import type { RunContext } from "../../run/context";
 import { CosiError, step, type Message } from "../../util/errors";
-import { thisStackOnly } from "../config/leave-data";
+import { moveRemovalCommand, thisStackOnly } from "../config/leave-data";
 import { toResume, toStartEmpty, type DataChoice } from "../config/resume-data";
 import { describeUrn, nameInputOf } from "../../util/type-token";
 import { requireRestorableSecret } from "../restored-secret";
@@ -147,7 +147,8 @@ async function nameRetained(
 ): Promise<Message> {
   const [urn = ""] = choice.urns;
   const { name, driver } = bucket;
-  const wouldStopAgain = choice.startsEmpty !== true && (await hasContents(ctx, bucket, name));
+  const isAccepted = choice.startsEmpty === true || ctx.moves.leaveData.has(name);
+  const wouldStopAgain = !isAccepted && (await hasContents(ctx, bucket, name));
   return [
     `${describeUrn(urn)} requests the name of its retained ${dataNoun(driver)} ${describeRecord(record)}, which an ` +
       "earlier deployment has released.",
@@ -164,7 +165,11 @@ function describeRecord({ bucketId, resource, origin }: ReleasedBucket): string 
 function toReturn(ctx: RunContext, bucket: CheckedInputs, urn: string, id: string): Message {
   if (!canResume(bucket)) return `To return to ${id}, ${adoptionAdvice(ctx, bucket, id)}. ${thisStackOnly}`;
   const entry = { urn, id, stack: ctx.state.stack };
-  if (hasUniqueName(bucket) || bucket.name === id) return toResume(entry, `To return to ${id},`);
+  // An entry cannot name data that the stack has left.
+  const first = ctx.moves.leaveData.has(id)
+    ? ` first run \`${moveRemovalCommand(entry.stack, id)}\`, and then`
+    : "";
+  if (hasUniqueName(bucket) || bucket.name === id) return toResume(entry, `To return to ${id},${first}`);
   // A resource that requests another name cannot follow the entry.
   const input = nameInput(bucket);
   const { text, actions } = toResume(

@@ -71,8 +71,12 @@ export class LeaveData {
 }
 
 /** The key of one move, for `pulumi config` with `--path`. */
-export function pathOfMove(old: string): string {
+function pathOfMove(old: string): string {
   return `${leaveDataKey}[${JSON.stringify(old)}]`;
+}
+
+export function moveRemovalCommand(stack: string | undefined, old: string): string {
+  return pulumiCommand(stack, "config rm --path", pathOfMove(old));
 }
 
 /** After a rename, the old claim's objects hold its data, so a new claim can adopt that only in a later update. */

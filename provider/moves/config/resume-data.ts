@@ -2,7 +2,7 @@
 // `cosi:startEmpty` lets every resource without such an entry start with new data.
 import { shellWord } from "../../../gen/libraries";
 import { step, type Step } from "../../util/errors";
-import { LeaveData, pathOfMove } from "./leave-data";
+import { LeaveData, moveRemovalCommand } from "./leave-data";
 import { pulumiCommand, stackOfUrn } from "../../util/pulumi-command";
 import { isRecord, tryParseJson } from "../../util/values";
 
@@ -90,7 +90,7 @@ export function toSettleLeftEntry({ urn, id, stack = stackOfUrn(urn) }: ResumeEn
   const correction = pulumiCommand(stack, `config set --path ${shellWord(pathOf(urn))} <ID> --plaintext`);
   return (
     `To return to the data that it had last, run \`${correction}\` with the ID that its removal has printed. ` +
-    `If the stack has since returned to ${id}, run \`${pulumiCommand(stack, "config rm --path", pathOfMove(id))}\`.`
+    `If the stack has since returned to ${id}, run \`${moveRemovalCommand(stack, id)}\`.`
   );
 }
 

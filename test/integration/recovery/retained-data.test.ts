@@ -121,6 +121,14 @@ describe("the way back to retained data after destroy or a move [DATA-020]", fun
     it(`needs the entry for the fixed name of an ${kind.type} even if it is empty, and for no other stack`, async () => {
       const named = { [kind.nameInput]: "orders" };
       const { app, resumeData } = await destroyed(named);
+      // The last update of this test follows both commands.
+      const left = await stopOf(app, named, { leaveData: { orders: "shop" } });
+      assert.match(
+        left,
+        /first run `pulumi config rm --path 'cosi:leaveData\["orders"\]' [^`]+`, and then run/,
+      );
+      assert.doesNotMatch(left, /To leave the data/);
+      assert.deepEqual(printedEntries(left), resumeData);
       await server.empty("orders");
       const other = await appStack("production");
       await other.fails(named, "BucketAlreadyExists", /another owner.* stack "\S+\/staging" released it/, {

@@ -279,6 +279,9 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a refresh that finds two strangers' buckets, of which one stops the update": `minio minio
     staging add slot=a setting=expire-by-tag app; staging add slot=b; staging up-once; staging admin-recreate slot=a
     staging admin-recreate slot=b; staging up refresh`,
+  "a return to a fixed name after a first attempt has failed": `minio minio
+    staging add slot=a bucket=photos; staging up; staging destroy; staging add slot=a access=rw bucket=photos
+    staging reuse-name slot=a`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

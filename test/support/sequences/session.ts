@@ -663,7 +663,12 @@ export class Session {
     const isPrepared = command.skipPreview === true && command.isCareless !== true;
     // A rebuild intends no move.
     const intended = isPrepared && !this.#isRebuilding && intendedMoves(this.model);
-    return { ...command, leaveData: { ...intended, ...this.#leaveData }, resumeData: this.#resumeData };
+    // Nor does a user leave the bucket that a resource is about to return to.
+    const isAwaited = (name: string) =>
+      Object.values(this.#resumeData).includes(name) &&
+      !this.model.state.some(({ outputs }) => outputs["bucketId"] === name);
+    const moves = Object.fromEntries(Object.entries(intended || {}).filter(([name]) => !isAwaited(name)));
+    return { ...command, leaveData: { ...moves, ...this.#leaveData }, resumeData: this.#resumeData };
   }
 
   #invocation(given: Command, variables: Record<string, string>): Invocation {
