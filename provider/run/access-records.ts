@@ -194,7 +194,7 @@ class Access {
   hasGeneratedName = false;
   /** For the `check` of the Secret, to which a preview passes an unknown key. */
   plan: KeyPlan | undefined;
-  /** One of its additional buckets is replaced in this run. */
+  /** One of its additional buckets is replaced in this run, or the access has returned to a former store. */
   hasStaleBucketList = false;
   /** Its bucket is replaced but stays in the store, so none of its state entries is deleted along with the bucket. */
   outlastsBucket = false;

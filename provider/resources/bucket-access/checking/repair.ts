@@ -34,13 +34,17 @@ export async function repairAccount(
   // The Driver's address or credentials may have changed, so the calls use the program's settings.
   const stored = { ...olds, driver: inputs.driver };
   const found = await inspectAccount(ctx, stored);
-  await removeExtraRights(ctx, stored, found);
+  const damage = damageToKey(ctx, olds, scope, found);
+  // The account in a former store has the buckets of the time when the stack left it. As in any move, it gets the program's.
+  const hasReturned = damage === "replaced";
+  if (hasReturned) ctx.accesses.of(inputs).expect({ hasStaleBucketList: true });
+  // Otherwise a refresh must have reported the rights, so that a preview has shown their removal.
+  if (hasReturned || hasFinding(stored, "extraRights")) await removeExtraRights(ctx, stored, found);
 
   let issued: { keyId: string; secret: string } | undefined;
   const reset = async () => {
     issued = await sendRepair(ctx, stored, { resetKey: true });
   };
-  const damage = damageToKey(ctx, olds, scope, found);
   if (damage === "replaced" || damage === "rejectsKey") {
     await guardNewSecret(ctx, inputs, olds);
     await revokeByEvidence({ store: damage }, reset);
@@ -75,9 +79,8 @@ function hasNewerKey(olds: AccessOutputs): boolean {
   return isListed && hasFinding(olds, "untrackedKeys");
 }
 
-/** Acts only if a refresh has reported the rights, so that a preview has shown their removal. */
 async function removeExtraRights(ctx: RunContext, stored: AccessOutputs, { rights }: AccountObservation) {
-  if (!hasFinding(stored, "extraRights") || isUnchecked(rights) || rights.extra.length === 0) return;
+  if (isUnchecked(rights) || rights.extra.length === 0) return;
   await sendRepair(ctx, stored, { removeExtraRights: true });
   const text = `Removed from account ${stored.accountId ?? ""}: ${rights.extra.join("; ")}.`;
   warnOfAccess(ctx, stored, "AccountChanged", text);
