@@ -282,6 +282,19 @@ export const searchSequences: Readonly<Record<string, string>> = {
   "a return to a fixed name after a first attempt has failed": `minio minio
     staging add slot=a bucket=photos; staging up; staging destroy; staging add slot=a access=rw bucket=photos
     staging reuse-name slot=a`,
+  "a return to a store after the key has gained a bucket": `minio minio
+    staging add slot=a; staging add slot=b access=ro; staging up; staging also-read slot=b of=a
+    staging move-store copy=objects; staging up-accepting-store; staging move-store; staging up-accepting-store`,
+  "a return to a store after the key has lost a bucket": `minio minio
+    staging add slot=a; staging add slot=b access=ro; staging also-read slot=b of=a; staging up
+    staging move-store copy=objects; staging up-accepting-store; staging also-read slot=b; staging up
+    staging move-store; staging up-accepting-store`,
+  "a move to a store that lacks a bucket which was taken over": `minio minio
+    production admin-create bucket=photos; production take-ownership slot=c bucket=photos from=owner delete=emptying
+    production up; production move-store; production up-accepting-store`,
+  "the destroy of a bucket's owner, and of an adopter that has made it public": `minio minio
+    staging add slot=c bucket=photos; staging up; staging adopt slot=b setting=public-read bucket=photos; staging up
+    staging destroy`,
   "a rebuild that finds two retained buckets of one resource": `minio minio
     staging add slot=b; staging late-alias slot=b by=parent at=2 on=delete; staging rebuild at=1`,
   "an overlap that starts with the import of a state from before a rotation": `minio minio

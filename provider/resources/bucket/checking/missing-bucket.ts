@@ -7,7 +7,7 @@ import { withReplaceWithFirst } from "../../../pulumi/replace-with-advice";
 import type { RunContext } from "../../../run/context";
 import { identifyBucket } from "../../../run/resource-id";
 import type { ExportedState } from "../../../run/stack-state";
-import { CosiError, step } from "../../../util/errors";
+import { CosiError, step, type Step } from "../../../util/errors";
 import { belowStack, childUrn, dynamicPrefix } from "../../../util/type-token";
 import type { BucketInputs, BucketOutputs } from "../state";
 
@@ -27,16 +27,24 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
           urn,
           acceptsStore,
         })
-      : step(
-          "Otherwise, correct its id or remove it from the program.",
-          { do: "correct", input: "existingBucketId" },
-          { do: "removeResource" },
-        );
+      : withoutAdopted(bucket);
   return new CosiError("BucketMissing", [
     `${object === "bucket" ? "Bucket" : "Deployment"} ${bucketId ?? name} does not exist at driver ${driver.driverName} ` +
       `and is not recreated. Restore it in the store${rights} and run pulumi up.`,
     alternative,
   ]);
+}
+
+/** After a takeover under `Delete`, another ID is a replacement that `protectData` rejects until an update succeeds. */
+function withoutAdopted({ deletionPolicy, protectData }: BucketOutputs): Step {
+  const remove = { do: "removeResource" } as const;
+  return deletionPolicy === "Delete" && protectData !== false
+    ? step("Otherwise, remove it from the program and run pulumi up. You can then declare it again.", remove)
+    : step(
+        "Otherwise, correct its id or remove it from the program.",
+        { do: "correct", input: "existingBucketId" },
+        remove,
+      );
 }
 
 /** What a bundled driver has said about a missing bucket that the store has under another name. */

@@ -17,9 +17,10 @@ export const addedHazardInvariants: Readonly<Record<string, (run: Run) => Iterab
     for (const [address, documents] of stack.addedHazards) {
       if (!isDeepStrictEqual(before.buckets.get(address)?.documents, documents)) continue;
       if (!isFullUpdate(run)) {
-        // The bucket's owner may be in the stack too, and delete it.
+        // The bucket's owner may be in the stack too, and delete it or record its release in the tags.
         const left = after.buckets.get(address)?.documents ?? documents;
-        if (!isDeepStrictEqual(left, documents)) yield `the destroy has changed the settings of ${address}`;
+        if (left.lifecycle !== documents.lifecycle || left.policy !== documents.policy)
+          yield `the destroy has changed the settings of ${address}`;
         continue;
       }
       if (declarationsFor(address, [stack.program], stateAfter).length > 0 || hasMoved(run, address))

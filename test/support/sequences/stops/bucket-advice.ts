@@ -297,7 +297,7 @@ export const bucketAdvice: readonly Advice[] = [
     (user) =>
       user.stop.code === "BucketMissing" &&
       changeSubject(user, (bucket, program) => {
-        if (bucket.shares !== undefined) removeBucket(program, bucket);
+        if ((bucket.shares ?? bucket.takesFrom) !== undefined) removeBucket(program, bucket);
       }),
   ),
   on(
