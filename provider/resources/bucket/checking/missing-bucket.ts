@@ -38,7 +38,7 @@ export function missingBucket(bucket: BucketOutputs, urn?: string): CosiError {
 /** After a takeover under `Delete`, another ID is a replacement that `protectData` rejects until an update succeeds. */
 function withoutAdopted({ deletionPolicy, protectData }: BucketOutputs): Step {
   const remove = { do: "removeResource" } as const;
-  return deletionPolicy === "Delete" && protectData !== false
+  return deletionPolicy === "Delete" && protectData
     ? step("Otherwise, remove it from the program and run pulumi up. You can then declare it again.", remove)
     : step(
         "Otherwise, correct its id or remove it from the program.",
