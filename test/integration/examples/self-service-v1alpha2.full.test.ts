@@ -113,7 +113,8 @@ describe("examples/self-service on Garage and COSI v1alpha2", function () {
   });
 
   it("replaces an edited class, and keeps its buckets and keys", async () => {
-    await platform.succeed(["config", "set", "quota", "20Gi"]);
+    // A later test needs a second claim.
+    await platform.succeed(["config", "set-all", "--plaintext=quota=20Gi", "--plaintext=maxClaims=2"]);
     await platform.succeed(["up", "--yes"]);
     const limited = await env.client.get(kinds.bucketClass, { name: "limited" });
     assert.equal(text(limited, "spec", "parameters", "maxSize"), "20Gi");
@@ -155,8 +156,6 @@ describe("examples/self-service on Garage and COSI v1alpha2", function () {
   });
 
   it("gives retained data to another team as the manual says [OS2-057] [OS2-058]", async () => {
-    await platform.succeed(["config", "set", "maxClaims", "2"]);
-    await platform.up();
     const [manifest = ""] = new Page("docs/teams.md").blocks("yaml");
     const objects = loadAll(
       manifest

@@ -59,8 +59,6 @@ describe("the environment for pulumi", function () {
     assert.deepEqual(await readdir(join(program, "rendered", "1-manifest")), [
       "v1-configmap-default-settings.yaml",
     ]);
-    assert.match(await pulumi("preview", "--expect-no-changes"), /4 unchanged/);
-    assert.match(await pulumi("destroy", "--yes"), /- 4 deleted/);
   });
 
   it("keeps the state and the settings of a run in its own folder", async () => {

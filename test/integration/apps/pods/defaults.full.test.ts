@@ -78,16 +78,14 @@ describe("a program without any set-up for restarts, and Deployments that kubect
     await app.watch([name]);
   }
 
-  it("lose no request to a bucket through a trigger and a schedule", async () => {
+  it("lose no request to a bucket through a schedule", async () => {
     const program = (args: string) => `
 const driver = new cosi.Driver("store", { command: ["cosi-driver-s3"] });
 new cosi.AppBucket("photos", { namespace, driver, ${args} });`;
-    await app.up(program(""));
+    await app.up(program("rotation: { everyDays: 90 }"));
     await apply("web", "photos", IMAGE);
 
-    for (const args of ["rotation: { trigger: 1 }", `rotation: { trigger: 1, ${due} }`]) {
-      assert.doesNotMatch(await app.rollOut(program(args)), /warning: (access|Secret)/);
-    }
+    assert.doesNotMatch(await app.rollOut(program(`rotation: { ${due} }`)), /warning: (access|Secret)/);
   });
 
   it("lose no request to a narrowing whose rollout takes longer than the time limit", async () => {
