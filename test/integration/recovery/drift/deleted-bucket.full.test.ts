@@ -71,7 +71,6 @@ describe("a bucket deleted directly in the store", function () {
     assert.match(text, /NOT_FOUND/);
     assert.match(text, /pulumi up --replace <URN of the bucket>/);
     stack.write(program(false));
-    await stack.up();
     const refreshed = await stack.succeed(["refresh", "--yes", "--skip-preview"]);
     for (const name of ["photos", "logs"])
       assert.match(

@@ -168,6 +168,5 @@ new cosi.objectstorage.BucketAccess("photos-rw", {
     );
     await stack.up();
     assert.equal((await stack.state()).text.includes(file), false);
-    await stack.destroy();
   });
 });
