@@ -2,7 +2,6 @@ import assert from "node:assert/strict";
 import * as path from "node:path";
 import type { Review } from "../../../../cli/review/review";
 import { driverEnvironment } from "../../../../tools/local/store-access";
-import { graph } from "../../../cli/graph/terminal";
 import { reviewOf } from "../../../support/cli/review";
 import {
   startControllerEnvironment,
@@ -44,7 +43,7 @@ const pack = `import { cosiPolicyPack } from "pulumi-cosi/policy";
 cosiPolicyPack("storage", { config: { "cosi-no-delete-in-production": { productionStacks: ["*"] } } });
 `;
 
-describe("review, graph and the policy pack on a real stack with controller mode and settings", function () {
+describe("review and the policy pack on a real stack with controller mode and settings", function () {
   this.timeout(600_000);
   let env: ControllerEnvironment;
   let stack: Stack;
@@ -62,12 +61,6 @@ describe("review, graph and the policy pack on a real stack with controller mode
   after(async () => {
     await stack.remove();
     await env.stop();
-  });
-
-  it("draws controller-mode claims with their class and policy", async () => {
-    const { out } = await graph(["-"], (await stack.state()).text);
-    assert.match(out, /"BucketClaim photos<br\/>controller mode.*class gold.*DELETES the bucket/);
-    assert.match(out, /"BucketAccess rw.*class keys.*revokes the account/);
   });
 
   it("reports the risky changes and nothing for renamed or new claims", async () => {

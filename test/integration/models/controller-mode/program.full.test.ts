@@ -104,26 +104,6 @@ describe("controller mode and classes by name with the Pulumi CLI", function () 
     await env.controller.setBehavior("normal");
   }
 
-  it("moves an AppBucket to an access class that the same update creates", async () => {
-    const program = (namespace: string) => `${header}
-const keys = new cosi.objectstorage.BucketAccessClass("${namespace}", {
-  name: "${namespace}", mode: "controller", driverName: "${env.driverName}", authenticationType: "Key",
-});
-new cosi.AppBucket("web", { namespace: "${namespace}", bucketClassName: "safe", bucketAccessClassName: keys.className });
-`;
-    for (const namespace of ["before", "after"]) await env.cluster.createNamespace(namespace);
-    const stack = await createStack(program("before"));
-    await stack.succeed(["up", "--yes", "--skip-preview"]);
-    stack.write(program("after"));
-    await runPrintedCommand(stack, await stack.fail(["preview"]));
-    await stack.succeed(["up", "--yes", "--skip-preview"]);
-    await assertWorks(await env.key("after", "web-cosi"));
-    await stack.succeed(["destroy", "--yes", "--skip-preview"]);
-    // The class retains both buckets, and later tests expect an empty store.
-    const s3 = s3Client(env.store);
-    for (const { Name } of (await s3.listBuckets({})).Buckets ?? []) await s3.deleteBucket({ Bucket: Name });
-  });
-
   it("stops the preview of a move that keeps existingBucketName, and destroys that claim", async () => {
     const program = (namespace: string) => `${header}
 new BucketClaim("static", { namespace: "${namespace}", mode: "controller", existingBucketName: "static", protocols });
@@ -302,5 +282,22 @@ new cosi.objectbucket.ObjectBucketClaim("named", { namespace: "rook", storageCla
     assert.doesNotMatch(settled, /keep the policy Delete|kubectl patch|takes it over/);
     await stack.destroy();
     await s3Client(env.store).headBucket({ Bucket: "named" });
+  });
+
+  // This test leaves two buckets, and the earlier ones expect an empty store.
+  it("moves an AppBucket to an access class that the same update creates", async () => {
+    const program = (namespace: string) => `${header}
+const keys = new cosi.objectstorage.BucketAccessClass("${namespace}", {
+  name: "${namespace}", mode: "controller", driverName: "${env.driverName}", authenticationType: "Key",
+});
+new cosi.AppBucket("web", { namespace: "${namespace}", bucketClassName: "safe", bucketAccessClassName: keys.className });
+`;
+    for (const namespace of ["before", "after"]) await env.cluster.createNamespace(namespace);
+    const stack = await createStack(program("before"));
+    await stack.succeed(["up", "--yes", "--skip-preview"]);
+    stack.write(program("after"));
+    await runPrintedCommand(stack, await stack.fail(["preview"]));
+    await stack.succeed(["up", "--yes", "--skip-preview"]);
+    await assertWorks(await env.key("after", "web-cosi"));
   });
 });

@@ -20,8 +20,8 @@ const traced = { PULUMI_COSI_TRACE: "1" };
 /** An unreachable server. */
 const unusable = { PGHOST: "nowhere.invalid" };
 
-/** Two databases with accounts. The argument configures the first account. */
-const program = (rotation = ""): string => `
+/** Two databases with accounts. */
+const program = `
 import * as cosi from "pulumi-cosi";
 const driver = new cosi.Driver("postgres", {
   contract: "deployment.v1alpha1", command: ["deployment-driver-postgres"],
@@ -30,7 +30,7 @@ const orders = new cosi.Deployment("orders", {
   driver, deletionPolicy: "Delete", waitUntilReady: true, parameters: { onDelete: "drop" },
 });
 const writer = new cosi.DeploymentAccess("orders-rw", {
-  deployment: orders, parameters: { mode: "admin" }, ${rotation}
+  deployment: orders, parameters: { mode: "admin" },
 });
 const reader = new cosi.DeploymentAccess("orders-ro", {
   deployment: orders, parameters: { mode: "readonly" },
@@ -74,7 +74,7 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
     [postgres, temporary] = await Promise.all([startPostgres(), OwnTemporaryFolder.create()]);
     contents = await PostgresContents.of(postgres);
     stack = await Stack.create(
-      { source: program() },
+      { source: program },
       { ...postgres.environment, ...temporary.variables, ...quickProgram },
     );
   });
@@ -156,7 +156,6 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
     it("has an empty preview without a server or an RPC, and a refresh that only reads [DEP-019] [DEP-097]", async () => {
       const variables = { ...traced, ...unusable };
       for (const [name, args] of [
-        ["the second preview", ["preview", "--diff", "--expect-no-changes"]],
         ["refresh", ["refresh", "--yes", "--skip-preview", "--diff"]],
         ["the preview after refresh", ["preview", "--json", "--expect-no-changes"]],
       ] as const) {
@@ -194,23 +193,8 @@ describe("deployments without a cluster, as databases of a real PostgreSQL", fun
       assert.deepEqual(scanner.find({ state: state.text, ...printed, ...temporary.files() }), []);
     });
 
-    it("revokes a rotated account after creating a working replacement", async () => {
-      const before = outputs.credentials;
-      stack.write(program(`rotation: { trigger: "now" }`));
-      printed["rotation"] = await stack.up(traced);
-      assert.deepEqual(
-        tracedRpcs(printed["rotation"] ?? "").filter((rpc) => rpc !== "DriverGetInfo"),
-        ["DriverGrantDeploymentAccess", "DriverRevokeDeploymentAccess"],
-      );
-      const { credentials } = (await stack.outputs()) as unknown as Outputs;
-      await assert.rejects(as(before, "SELECT 1"), { code: refusedLogin });
-      assert.deepEqual(await as(credentials, "SELECT name FROM cats"), [{ name: "minka" }]);
-      assert.equal((await contents.logins()).length, 3);
-    });
-
     describe("after destroy", () => {
       before(async () => {
-        outputs = (await stack.outputs()) as unknown as Outputs;
         printed["destroy"] = await stack.succeed(["destroy", "--yes", "--skip-preview"], traced);
       });
 

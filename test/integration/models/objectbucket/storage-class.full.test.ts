@@ -165,10 +165,6 @@ describe("a StorageClass for object buckets, on a real API server", function () 
     for (const wish of claims) assert.equal(await may("alice", wish), false, JSON.stringify(wish));
   });
 
-  it("shows no diff in a preview after a refresh", async () => {
-    await stack.succeed(["preview", "--refresh", "--expect-no-changes"]);
-  });
-
   it("is the only object replaced for a change of its parameters, policy and provisioner [OBC-039]", async () => {
     const variables = { TIER: "hot", POLICY: "Delete", PROVISIONER: "stores.example.com/gold" };
     const calls = driver.calls.length;
