@@ -245,7 +245,11 @@ describe("controller mode after the stand-in controller or sidecar stopped betwe
       assert.deepEqual(await live(), before);
       await follow(message);
       await until(async () => (await live())?.metadata.finalizers);
+      // A pass that has read the claim before the administrator's patch would overwrite it.
+      await env.controller.setBehavior("stuck");
+      await env.controller.endOfPass(String(state["uid"]));
       await follow(await timeout(claims.update(state, claim({ ...manual, ...brief })), "overwrote"));
+      await env.controller.setBehavior("normal");
       await assertRecovers(state, manual);
     });
 
