@@ -258,6 +258,7 @@ const reasons: Readonly<Record<string, Reason>> = {
   "a claim returns to its name from before a rename, without an alias": {
     error: /\[ForeignObject\] BucketClaim .* An earlier update renamed /,
     applies: (run) =>
+      run.stack.inForce.length === 1 &&
       wanted(run).some(({ bucket }) =>
         earlier(run).some(
           ({ bucket: renamed }) =>
