@@ -35,11 +35,9 @@ export async function repairAccount(
   const stored = { ...olds, driver: inputs.driver };
   const found = await inspectAccount(ctx, stored);
   const damage = damageToKey(ctx, olds, scope, found);
-  // The account in a former store has the buckets of the time when the stack left it. As in any move, it gets the program's.
   const hasReturned = damage === "replaced";
-  if (hasReturned) ctx.accesses.of(inputs).expect({ hasStaleBucketList: true });
-  // Otherwise a refresh must have reported the rights, so that a preview has shown their removal.
-  if (hasReturned || hasFinding(stored, "extraRights")) await removeExtraRights(ctx, stored, found);
+  // A refresh must have reported the rights, so that a preview has shown their removal.
+  if (!hasReturned && hasFinding(stored, "extraRights")) await removeExtraRights(ctx, stored, found);
 
   let issued: { keyId: string; secret: string } | undefined;
   const reset = async () => {
@@ -47,6 +45,11 @@ export async function repairAccount(
   };
   if (damage === "replaced" || damage === "rejectsKey") {
     await guardNewSecret(ctx, inputs, olds);
+    if (hasReturned) {
+      // The account still has the buckets that it had when the stack left this store. It gets those of the program.
+      ctx.accesses.of(inputs).expect({ hasStaleBucketList: true });
+      await removeExtraRights(ctx, stored, found);
+    }
     await revokeByEvidence({ store: damage }, reset);
   } else if (damage === undefined && hasNewerKey(olds) && (await isOutdatedBySecret(ctx, olds)))
     await reset();
